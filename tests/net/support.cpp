@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
+#include <iostream>
 #include <stdexcept>
 #include <sys/socket.h>
 #include <thread>
@@ -33,7 +34,10 @@ net::Log::Sink Lines::sink() {
 
 bool Lines::wait_for(const std::string& text, std::size_t times) {
   std::unique_lock lock(mutex_);
-  return added_.wait_for(lock, kPatience, [&] { return count_locked(text) >= times; });
+  if (added_.wait_for(lock, kPatience, [&] { return count_locked(text) >= times; })) return true;
+  // The cause of a rare failure shows only here.
+  for (const auto& line : lines_) std::cerr << line << '\n';
+  return false;
 }
 
 std::size_t Lines::count(const std::string& text) const {

@@ -464,8 +464,11 @@ TEST_F(TlsCluster, FindsAMajorityThatHasMovedAndTakesItsAddressesOver) {
     return security_of(files("server" + std::to_string(server), spec), Credentials::Role::server);
   });
   ASSERT_TRUE(serves(cluster, client_security(kAlice)));
-  ASSERT_TRUE(
-      cluster.lines().wait_for("feature level is now " + std::to_string(base::kLevelNewest.value), 3));
+  // Each server must have stored the incarnations. One server may log the level twice, if its entry is
+  // replaced.
+  const auto has_level = "]: feature level is now " + std::to_string(base::kLevelNewest.value);
+  for (const std::string server : {"lockd[1", "lockd[2", "lockd[3"})
+    ASSERT_TRUE(cluster.lines().wait_for(server + has_level));
   const auto elsewhere = own_loopback_address(1);
   spec.alternatives = "IP:" + elsewhere;
   for (const std::size_t server : {1, 2}) cluster.move(server, {elsewhere, cluster.endpoint(server).port});

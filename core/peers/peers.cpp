@@ -88,11 +88,13 @@ std::uint64_t Peers::proof() const {
   return self ? self->incarnation : 0;
 }
 
-// The cluster is told once nobody listens any more where it is known.
+// The cluster is told once nobody listens any more where it is known. The member's proof comes over its own
+// connection, which may be made after this one.
 void Peers::found_elsewhere(host::NodeId peer, const std::string& address) {
   auto& way = ways_.at(peer);
-  if (!way.member || !way.has_proved) return;
+  if (!way.member || !transport_.has_certificate()) return;
   const auto moved = [this, peer, from = way.address, address] {
+    if (!ways_.at(peer).has_proved) return;
     transport_.log(Severity::event, "server " + std::to_string(peer.value) + " has moved from " + from +
                                         " to " + address + "; updating its member address");
     moved_(peer, address);

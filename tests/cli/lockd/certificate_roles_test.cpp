@@ -1,4 +1,6 @@
 // No certificate is both a restricted client and a member.
+#include <algorithm>
+#include <array>
 #include <gmock/gmock.h>
 #include <sysexits.h>
 
@@ -164,6 +166,30 @@ TEST_F(CertificateRoles, AClientCannotAnnounceThatAMemberHasMoved) {
   issue("ci", {.name = "ci", .alternatives = "IP:" + elsewhere, .usage = "serverAuth,clientAuth"});
   start(3, Arguments{"--data", file("data3"), "--listen", elsewhere + ":7703"} + flags_of("ci"));
   EXPECT_TRUE(logs(1, refusal_));
+}
+
+// Such a cluster starts at the newest level, so no raise gives its founders their incarnations.
+TEST_F(CertificateRoles, FoundersWithAnAdministratorCanAllMoveAtOnce) {
+  for (const int server : {1, 2, 3}) start_founder(server, "server", {"--administrator", "alice"});
+  for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "serving on"));
+  for (const int server : {1, 2, 3}) await_rule_on(server);
+  servers_.clear();
+  const auto host = testing_net::own_loopback_address(1);
+  issue("moved", {.name = host, .alternatives = "IP:" + host, .usage = "serverAuth,clientAuth"});
+  const auto at = [&](int server) { return host + ":770" + std::to_string(server); };
+  const auto list = at(1) + "," + at(2) + "," + at(3);
+  for (const int server : {1, 2, 3}) {
+    const auto data = file("data" + std::to_string(server));
+    start(server, Arguments{"--data", data, "--listen", at(server), "--members", list} + flags_of("moved"));
+  }
+  std::string members;
+  const auto are_all_recorded = [&] {
+    members = as("alice", {"members", "--endpoints", list}).out;
+    return std::ranges::all_of(std::array{1, 2, 3}, [&](int server) {
+      return testing::Value(members, testing::ContainsRegex(at(server) + " +voter"));
+    });
+  };
+  EXPECT_TRUE(world::eventually(are_all_recorded, std::chrono::seconds(60))) << members;
 }
 
 TEST_F(CertificateRoles, MembersWhoseCertificatesNameAnAccountStayMembers) {

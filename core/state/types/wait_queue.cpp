@@ -60,7 +60,10 @@ std::size_t WaitQueue::ahead_of(Place place) const {
 WaitQueue::Counts WaitQueue::counts_before(Place place) const {
   const Waiter* at = empty() || (end() - 1)->place < place ? end() : find(place);
   Counts counts;
-  if (at - begin() < end() - at) {
+  // A waiter for a pool asks this of every member's queue, where all have the same mode.
+  if (!empty() && counts_.of[begin()->mode.index()] == size()) {
+    counts.of[begin()->mode.index()] = static_cast<std::uint32_t>(at - begin());
+  } else if (at - begin() < end() - at) {
     for (const Waiter* waiter = begin(); waiter != at; ++waiter) counts.add(waiter->mode);
   } else {
     counts = counts_;

@@ -158,7 +158,8 @@ Network::Cut read_sides(const Field& field, const Scenario& scenario) {
     const auto members = sides[side].elements();
     if (members.empty()) sides[side].fail("expected at least one server or client");
     for (const auto& member : members) {
-      const bool is_any = member.is_string() && (member.text() == "any" || member.text().ends_with(":any"));
+      const std::string selector = member.is_string() ? member.text() : "";
+      const bool is_any = selector == "any" || selector.ends_with(":any");
       for (const auto place : read_member(member, scenario)) {
         if (is_any) others.emplace_back(place, side);
         if (!is_any && side_of.emplace(place, side).first->second != side)

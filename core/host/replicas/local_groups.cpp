@@ -8,6 +8,19 @@
 #include "core/wire/peer/relay.hpp"
 
 namespace host {
+namespace {
+
+// Delays a heartbeat by less than a fifth of its interval, so that the groups of a server send theirs in a
+// few batches. Otherwise each group would wake this server and its peers by itself.
+Instant batched_wake_time(const Replica& replica) {
+  const auto& raft = replica.node().raft();
+  const auto at = replica.wake_at();
+  if (!raft.is_leader() || at == base::kNever || at != raft.deadline()) return at;
+  const auto step = std::max(raft.config().tuning.heartbeat / 5, base::Duration(1));
+  return at + (step - at.since_origin % step) % step;
+}
+
+}  // namespace
 
 LocalGroups::LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports)
     : ports_(ports), config_(std::move(config)), tuning_(tuning), liveness_(config_.raft.tuning) {
@@ -257,7 +270,7 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
     lagging_.erase(group);
   }
   if (group) track_service(group, replica);
-  set_timer(group, replica.wake_at());
+  set_timer(group, group ? batched_wake_time(replica) : replica.wake_at());
   if (replica.has_inputs()) mark_ready(group);
   if (replica.node().raft().is_outdated()) set_outdated();
   ports_.observer.stepped(group);

@@ -79,6 +79,29 @@ TEST_F(TwoGroups, MoveNothingForSiblingsThatWaitForEachOtherWithoutADeadlock) {
   EXPECT_EQ(ranges(), 2u);
 }
 
+TEST_F(TwoGroups, AndFurtherOnesSendTheirHeartbeatsInBatches) {
+  for (std::uint64_t group = 2; group <= 9; ++group) {
+    expect<lock::GroupAdded>(lock::Admin(lock::AddGroup{}));
+    const auto name = "n" + std::to_string(group);
+    move(lock::only(name), group);
+    take(name);
+  }
+  // A read restarts the interval of its group.
+  for (int group = 2; group <= 9; ++group) {
+    cluster.now = cluster.now + 1ms;
+    begin(1, lock::Query(lock::GetStatus{"n" + std::to_string(group)}));
+    cluster.settle();
+  }
+  std::set<Instant> times;
+  cluster.is_lost = [&](NodeId, const std::string& frame) {
+    if (wire::type_of_frame(frame) == wire::FrameType::group) times.insert(cluster.now);
+    return false;
+  };
+  for (const auto end = cluster.now + 1s; cluster.now < end; cluster.now = cluster.now + 1ms)
+    cluster.settle();
+  EXPECT_THAT(times.size(), testing::AllOf(testing::Ge(19u), testing::Le(40u)));
+}
+
 TEST_F(TwoGroups, KeepOnlyTheNewestRulesForAGroupThatIsDown) {
   stop_group();
   for (std::uint64_t locks = 1; locks <= 50; ++locks) {

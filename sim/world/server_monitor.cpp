@@ -336,6 +336,7 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
   const auto* grant = base::get_if<lock::LockGranted>(&event);
   if (grant) checks_.locks.check_token(*grant);
   if (!seen_events_.insert(std::tuple_cat(std::tuple(event.index()), identity_of(event))).second) return;
+  checks_.locks.on_event(event);
   if (grant)
     checks_.locks.check_grant(deployment_.servers.at(server).replica(group)->node().machine(), *grant);
   const auto* ended = base::get_if<lock::HoldEnded>(&event);

@@ -94,7 +94,6 @@ void LockChecks::find_lost_hold(const lock::Machine& machine) {
 }
 
 void LockChecks::check_token(const lock::LockGranted& grant) {
-  log_order_.add(grant, run_.queue.now());
   if (tokens_.accept(grant.token)) return;
   run_.status.fail({"core_check", "token_twice: a server grants " + grant.name.str() + " with token " +
                                       std::to_string(grant.token.value) +

@@ -39,6 +39,7 @@ class LockChecks {
   // Returns a lower limit on how far the log clock advanced between these times, in milliseconds. It covers
   // only the time in which the cluster had one group.
   std::uint64_t elapsed_log_time(Time from, Time until) const;
+  void on_event(const lock::Event& event) { log_order_.add(event, run_.queue.now()); }
   const LogOrder& log_order() const { return log_order_; }
 
   struct LostHold {

@@ -1,4 +1,5 @@
-// The order in which the servers' logs have granted locks. The linearizability checker tries it first.
+// The order in which the servers' logs have granted and released locks. The linearizability checker tries it
+// first.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +13,8 @@ namespace sim {
 
 class LogOrder {
  public:
-  // Only the first report of a grant counts.
-  void add(const lock::LockGranted& grant, Time now);
+  // Only the first report of an event counts.
+  void add(const lock::Event& event, Time now);
   // The result refers to this object.
   check::Candidate candidate_for(const check::History& history) const;
 
@@ -22,7 +23,11 @@ class LogOrder {
     std::uint64_t session;
     std::int64_t at;
   };
+  std::int64_t next_moment(Time now);
+
   std::map<check::Token, Grant> grants_;
+  std::map<check::Token, std::int64_t> releases_;
+  std::int64_t last_moment_ = 0;
 };
 
 }  // namespace sim

@@ -68,7 +68,7 @@ std::optional<Position> Log::last_at_most(Index index, Term term) const {
 
 const Configuration& Log::configuration() const {
   if (configurations_.empty()) return snapshot_.configuration;
-  return base::get<Configuration>(at(configurations_.back()).payload);
+  return base::get<Configuration>(slot(configurations_.back()).entry.payload);
 }
 
 Index Log::configuration_index() const {

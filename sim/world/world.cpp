@@ -207,7 +207,7 @@ void World::step() {
   liveness_.check_progress();
   harms_.after_event(is_global);
   if (picture_) picture_->draw(is_global ? kNobody : actor);
-  if (recorder_) recorder_->after_event();
+  if (recorder_) recorder_->after_event(is_global ? kNobody : actor);
 }
 
 void World::add_to_digest(const Event& event) {

@@ -31,5 +31,13 @@ TEST(SimulatedRun, ChecksTheHoldersOfASemaphoreInLinearWork) {
   EXPECT_LT(allocations_of_run("-S 100", 200, 1), 50 * few);
 }
 
+TEST(SimulatedRun, RecordsManyHoldersForItsPageInLessWorkThanTheRunTakes) {
+  RunRecord record;
+  RunOptions options;
+  options.record = &record;
+  EXPECT_LT(allocations_of_run("-s", 200, 1, options), 2 * allocations_of_run("-s", 200, 1));
+  EXPECT_EQ(record.believed.size(), 200u);
+}
+
 }  // namespace
 }  // namespace sim

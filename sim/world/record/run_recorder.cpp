@@ -1,6 +1,8 @@
 #include "sim/world/record/run_recorder.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "core/base/overload.hpp"
 #include "sim/engine/digest.hpp"
@@ -61,7 +63,7 @@ RunRecorder::RunRecorder(RunRecord& record, const WorldView& world)
     record_.drift_ppm.push_back(server->clock().drift_ppm());
   for (const auto& agent : world.deployment.clients.agents())
     record_.drift_ppm.push_back(agent->clock().drift_ppm());
-  after_event();
+  after_event(kNobody);
 }
 
 // Nothing has changed between the last event and the beginning of the period.
@@ -83,8 +85,8 @@ bool RunRecorder::count_detail() {
   return next_period_ > 0 && world_.queue.now() <= record_.periods[next_period_ - 1].until;
 }
 
-void RunRecorder::after_event() {
-  record_client_holds();
+void RunRecorder::after_event(Place actor) {
+  record_client_holds(actor);
   record_server_holds();
   for (const auto& server : world_.deployment.servers) record_state(*server);
 }
@@ -123,8 +125,9 @@ void RunRecorder::record_state(const Server& server) {
 void RunRecorder::update_holds(std::vector<RecordedHold>& all, OpenHolds& open,
                                const std::vector<HoldKey>& now) {
   const auto time = world_.queue.now();
+  const std::set<HoldKey> held(now.begin(), now.end());
   std::erase_if(open, [&](const auto& one) {
-    if (std::ranges::find(now, one.first) != now.end()) return false;
+    if (held.contains(one.first)) return false;
     all[one.second].to = time;
     return true;
   });
@@ -135,16 +138,27 @@ void RunRecorder::update_holds(std::vector<RecordedHold>& all, OpenHolds& open,
   }
 }
 
-void RunRecorder::record_client_holds() {
-  std::vector<HoldKey> now;
-  for (const auto& agent : world_.deployment.clients.agents()) {
-    if (!agent->is_up()) continue;
-    agent->for_each_process([&](const Agent& process) {
-      for (auto& [name, token] : process.holds().relied_on())
-        now.emplace_back(process.place(), name, token.value);
-    });
+void RunRecorder::record_client_holds(Place actor) {
+  const auto& deployment = world_.deployment;
+  const auto changes = world_.faults.changes() + deployment.surroundings.given_back.size();
+  if (std::exchange(changes_, changes) != changes || actor == kNobody || world_.queue.now() >= next_expiry_) {
+    next_expiry_ = Time::max();
+    for (const auto& agent : deployment.clients.agents()) record_holds_of(*agent);
+  } else if (!deployment.is_server(actor)) {
+    record_holds_of(deployment.clients.at(actor));
   }
-  update_holds(record_.believed, client_holds_, now);
+}
+
+void RunRecorder::record_holds_of(const Agent& agent) {
+  std::vector<HoldKey> now;
+  agent.for_each_process([&](const Agent& process) {
+    if (!agent.is_up()) return;
+    for (auto& [name, token] : process.holds().relied_on()) {
+      now.emplace_back(process.place(), name, token.value);
+      next_expiry_ = std::min(next_expiry_, process.holds().next_expiry().value_or(Time::max()));
+    }
+  });
+  update_holds(record_.believed, client_holds_[agent.place()], now);
 }
 
 // Uses the state of the server that has applied the most.

@@ -18,7 +18,8 @@ class RunRecorder {
   // The arguments must outlive this object.
   RunRecorder(RunRecord& record, const WorldView& world);
 
-  void after_event();
+  // `actor` is kNobody if the event may have changed any machine.
+  void after_event(Place actor);
   void happened(const Happening& event);
   // The encoded `payload` distinguishes messages between the same two servers.
   void sent(Place from, std::optional<Place> to, const raft::Message& message, std::string_view payload);
@@ -35,7 +36,8 @@ class RunRecorder {
   // Counts a state or a message, and returns whether it is to be recorded.
   bool count_detail();
   void record_state(const Server& server);
-  void record_client_holds();
+  void record_client_holds(Place actor);
+  void record_holds_of(const Agent& agent);
   void record_server_holds();
   void update_holds(std::vector<RecordedHold>& all, OpenHolds& open, const std::vector<HoldKey>& now);
 
@@ -46,7 +48,9 @@ class RunRecorder {
   std::size_t details_ = 0;
   // The positions in the record, by the sender, the receiver, the time and the digest of the payload.
   std::multimap<std::tuple<Place, Place, Time, std::uint64_t>, std::size_t> in_flight_;
-  OpenHolds client_holds_;
+  std::map<Place, OpenHolds> client_holds_;
+  Time next_expiry_{0};        // No recorded hold of a client expires earlier.
+  std::uint64_t changes_ = 0;  // counts the faults and releases, which can end the hold of any client
   OpenHolds server_holds_;
   raft::Index applied_;
 };

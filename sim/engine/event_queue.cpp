@@ -62,18 +62,18 @@ void Queue::push(Time at, Event event) {
     slots_[slot] = std::move(event);
   }
   heap_.push_back({std::max(at, now_), ++sequence_, slot});
-  std::push_heap(heap_.begin(), heap_.end(), later);
+  std::push_heap(heap_.begin(), heap_.end(), [](const Key& a, const Key& b) { return later(a, b); });
 }
 
 Event Queue::pop() {
   CHECK(!heap_.empty());
-  std::pop_heap(heap_.begin(), heap_.end(), later);
+  std::pop_heap(heap_.begin(), heap_.end(), [](const Key& a, const Key& b) { return later(a, b); });
   const Key key = heap_.back();
   heap_.pop_back();
   now_ = key.at;
   ++popped_;
   free_.push_back(key.slot);
-  return std::exchange(slots_[key.slot], Event{});
+  return std::move(slots_[key.slot]);
 }
 
 }  // namespace sim

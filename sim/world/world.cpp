@@ -65,7 +65,7 @@ class World {
   bool has_next_event();
   void step();
   void add_to_digest(const Event& event);
-  void handle(Event event);
+  void handle(Event& event);
   void deliver(Event& event);
   void handle_global(const Event& event);
   bool is_complete() const { return !run_.status.failed() && !stopped_early_ && !run_.status.inconclusive(); }
@@ -199,7 +199,7 @@ void World::step() {
                           (faults_.any_in_force() ? meeting::fault : 0u);
   run_.status.set_actor(actor);
   add_to_digest(event);
-  handle(std::move(event));
+  handle(event);
   if (is_global && faults_.any_in_force()) deployment_.surroundings.experience.on_fault(run_.queue.now());
   mistakes_.check();
   overlaps_.look(run_.coverage, activities);
@@ -221,7 +221,7 @@ void World::add_to_digest(const Event& event) {
     options_.events->push_back({now, event.kind, event.actor, event.detail, event.id, digest_.value()});
 }
 
-void World::handle(Event event) {
+void World::handle(Event& event) {
   if (!event.arrived && !deployment_.network.arrives(event)) return;
   event.arrived = true;
   if (event.actor == kNobody) {

@@ -22,20 +22,22 @@ Disturbances::Disturbances(const RunContext& run, const Deployment& deployment, 
       faults_(faults),
       stall_min_(4 * trip + 2 * run.scenario.tuning.heartbeat) {}
 
-void Disturbances::set(Place place, const char* condition, bool holds, Kind kind) {
+void Disturbances::set(Place place, std::string_view condition, bool holds, Kind kind) {
   auto& log = logs_[place];
-  const auto open = log.open.find(std::string_view(condition));
+  if (!holds && log.open.empty()) return;
+  const auto open = log.open.find(condition);
   if (holds && open == log.open.end()) {
     const auto faults = faults_.in_force();
     const auto newest = faults.empty() || kind != Kind::service ? "" : faults.rbegin()->second;
-    log.open[condition] = {previous_, {}, kind, condition + (newest.empty() ? "" : " (" + newest + ")")};
+    const std::string what(condition);
+    log.open[what] = {previous_, {}, kind, what + (newest.empty() ? "" : " (" + newest + ")")};
   } else if (!holds && open != log.open.end()) {
     log.closed.push_back(std::move(log.open.extract(open).mapped()));
     log.closed.back().until = run_.queue.now();
   }
 }
 
-bool Disturbances::has_risen(const char* counter) {
+bool Disturbances::has_risen(std::string_view counter) {
   const auto found = run_.coverage.find(counter);
   return found != run_.coverage.end() && std::exchange(counters_[counter], found->second) != found->second;
 }
@@ -50,6 +52,7 @@ bool Disturbances::are_linked(Place one, Place other) const {
 
 // Two servers that have both moved lack each other's address until the cluster has adopted one.
 bool Disturbances::are_leaders_linked() const {
+  if (leaders_.size() < 2) return true;
   std::set<Place> places;
   for (const auto& [group, leader] : leaders_) places.insert(leader);
   const auto& servers = deployment_.servers;
@@ -151,6 +154,16 @@ void Disturbances::look_at_client(const Agent& agent) {
   for (const bool holds : {true, false}) set(client, "a server came or went", holds);
 }
 
+bool Disturbances::has_topology_changed() {
+  std::swap(topology_, former_topology_);
+  topology_ = {faults_.changes(), deployment_.network.changes(),
+               deployment_.membership.configuration().members.size()};
+  for (const auto& [group, leader] : leaders_) topology_.push_back(leader);
+  for (const auto& server : deployment_.servers)
+    topology_.push_back(2 * server->epoch() + (deployment_.membership.is_member(server->id()) ? 1 : 0));
+  return topology_ != former_topology_;
+}
+
 bool Disturbances::look(bool has_world_changed) {
   const auto now = run_.queue.now();
   if (!has_world_changed && now < previous_ + kLookInterval) return false;
@@ -160,12 +173,7 @@ bool Disturbances::look(bool has_world_changed) {
     if (refusal.first >= previous_)
       logs_[client].closed.push_back({previous_, now, Kind::service, "it was refused: " + refusal.second});
   }
-  std::vector<std::uint64_t> topology{faults_.changes(), deployment_.network.changes(),
-                                      deployment_.membership.configuration().members.size()};
-  for (const auto& [group, leader] : leaders_) topology.push_back(leader);
-  for (const auto& server : deployment_.servers)
-    topology.push_back(2 * server->epoch() + (deployment_.membership.is_member(server->id()) ? 1 : 0));
-  if (std::exchange(topology_, topology) != topology) {
+  if (has_topology_changed()) {
     for (const auto& agent : deployment_.clients.agents()) look_at_client(*agent);
   }
   previous_ = now;

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -53,13 +54,14 @@ class Disturbances {
     std::vector<std::pair<Time, Useless>> useless;  // from that time on
   };
 
-  void set(Place place, const char* condition, bool holds, Kind kind = Kind::service);
-  bool has_risen(const char* counter);
+  void set(Place place, std::string_view condition, bool holds, Kind kind = Kind::service);
+  bool has_risen(std::string_view counter);
   std::optional<Place> leader_of(host::GroupId group) const;
   bool is_stalled(host::GroupId group, Place leader);
   void look_at_groups();
   void look_at_cluster();
   void look_at_client(const Agent& agent);
+  bool has_topology_changed();
   bool is_running(Place place) const;
   bool are_linked(Place one, Place other) const;
   bool are_leaders_linked() const;
@@ -73,8 +75,9 @@ class Disturbances {
   std::map<Place, Reach> reach_;
   std::map<host::GroupId, Place> leaders_;
   std::map<host::GroupId, std::pair<raft::Index, Time>> awaited_commits_;
-  std::map<std::string, std::uint64_t, std::less<>> counters_;
+  std::map<std::string_view, std::uint64_t> counters_;
   std::vector<std::uint64_t> topology_;  // what look_at_client() depends on
+  std::vector<std::uint64_t> former_topology_;
 };
 
 }  // namespace sim

@@ -17,6 +17,7 @@ lockd_tests(core/host COMPUTING ALSO core/state/world.cpp LINKS core_host net_pr
 # A sanitizer has its own operator new.
 if(NOT LOCKD_SANITIZE)
   lockd_tests(cost COMPUTING LINKS core_host core_client sim_world)
+  lockd_tests(cost/redis ALSO cost/heap.cpp LINKS core_redis)
 endif()
 lockd_tests(net LINKS net_process)
 lockd_tests(net/pki LINKS net_pki)

@@ -9,7 +9,7 @@
 namespace redis {
 
 void WriteCache::remember(TransactionBuffer::Known known) {
-  const auto* text = base::get_if<std::string>(&known.value);
+  const auto* text = base::get_if<std::string>(known.value.get());
   if (!text || text->size() > kBytesMax) return forget(known.key);
   if (keys_.size() >= kKeysMax && !keys_.contains(known.key)) keys_.erase(keys_.begin());
   auto key = known.key;
@@ -24,7 +24,7 @@ const TransactionBuffer::Known* WriteCache::find(const std::string& key) const {
 std::size_t WriteCache::memory() const {
   std::size_t bytes = 0;
   for (const auto& entry : keys_)
-    bytes += sizeof(entry) + 2 * entry.first.size() + memory_of(entry.second.value);
+    bytes += sizeof(entry) + 2 * entry.first.size() + sizeof(Value) + memory_of(*entry.second.value);
   return bytes;
 }
 
@@ -105,7 +105,7 @@ void Execution::begin() {
   if (!request_.watched.empty() || !std::ranges::all_of(request_.keys, is_known)) return read(request_.keys);
   for (const auto& key : request_.keys) {
     const auto* known = cache_.find(key);
-    known ? buffer_.assume(key, known->value, known->revision) : buffer_.assume(key, std::nullopt, {});
+    known ? buffer_.assume(key, *known->value, known->revision) : buffer_.assume(key, std::nullopt, {});
   }
   run();
 }

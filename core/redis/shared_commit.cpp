@@ -9,10 +9,13 @@ Array run_together(Interpreter& interpreter, TransactionBuffer& buffer,
     Timing repeatable = timing;
     Array replies;
     try {
-      for (std::size_t bytes = 0; replies.items.size() < count && bytes <= kSharedBytesMax;) {
+      bool fits = true;
+      for (std::size_t bytes = 0; fits && replies.items.size() < count && bytes <= kSharedBytesMax;) {
         buffer.begin_command();
         auto reply = interpreter.run(buffer, commands[replies.items.size()], repeatable);
-        if (!replies.items.empty() && !buffer.keeps_events_within(kSharedBytesMax)) throw LimitExceeded{};
+        fits = buffer.fits_with_events();
+        // The first command is then committed alone, which decides whether it is too large.
+        if (!fits && !replies.items.empty()) throw LimitExceeded{};
         ++repeatable.offset_us;
         bytes += memory_of(reply);
         replies.items.push_back(std::move(reply));

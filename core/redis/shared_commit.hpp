@@ -7,7 +7,7 @@
 
 namespace redis {
 
-// The limit on the arguments, on the values and on the replies of the commands that share a commit.
+// The limit on the arguments and on the replies of the commands that share a commit.
 inline constexpr std::size_t kSharedBytesMax = lock::kTransactionBytesMax / 2;
 
 // Returns the replies of the first commands, and leaves only their changes in the buffer. It stops before a

@@ -164,11 +164,9 @@ std::optional<lock::Millis> ttl_until(std::int64_t time, bool in_seconds, bool i
   return std::min(lock::Millis(std::max(time, timing.now_ms) - timing.now_ms), lock::kKeyTtlMax);
 }
 
-void update_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event) {
-  const bool erases = is_empty(value);
-  keys.change(key, std::move(value));
+void update_key(TransactionBuffer& keys, const std::string& key, std::string text, const char* event) {
+  keys.change(key, std::move(text));
   keys.notify(key, event);
-  if (erases) keys.notify(key, "del");
 }
 
 void replace_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event,
@@ -180,7 +178,8 @@ void replace_key(TransactionBuffer& keys, const std::string& key, Value value, c
 
 void expire_key(TransactionBuffer& keys, const std::string& key, std::optional<lock::Millis> ttl) {
   if (ttl == lock::Millis(0)) return void(erase_key(keys, key));
-  replace_key(keys, key, *keys.read(key).value, ttl ? "expire" : "persist", ttl);
+  keys.set_expiry(key, ttl);
+  keys.notify(key, ttl ? "expire" : "persist");
 }
 
 bool erase_key(TransactionBuffer& keys, const std::string& key) {

@@ -88,9 +88,18 @@ std::optional<Reply> check_timeout(const std::string& seconds);
 std::optional<lock::Millis> ttl_until(std::int64_t time, bool in_seconds, bool is_absolute,
                                       const Timing& timing);
 
-// The next four functions write a key and send the keyspace events that Redis sends.
-// Keeps the key's expiry. An empty collection erases the key, and `del` follows the event.
-void update_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event);
+// The next five functions write a key and send the keyspace events that Redis sends.
+// Keeps the key's expiry.
+void update_key(TransactionBuffer& keys, const std::string& key, std::string text, const char* event);
+// Passes the key's value, or an empty one, to `apply`, which changes it in place and returns whether it did.
+// Requires that value_of() finds this type, and invalidates its result. The key keeps its expiry. An empty
+// collection erases the key, and `del` follows the event.
+template <class Kind, class Apply>
+void edit_key(TransactionBuffer& keys, const std::string& key, const char* event, const Apply& apply) {
+  if (!keys.edit(key, Kind(), [&](Value& value) { return apply(base::get<Kind>(value)); })) return;
+  keys.notify(key, event);
+  if (!keys.read(key).value) keys.notify(key, "del");
+}
 // Replaces the key's expiry too. An empty collection erases the key, and `del` replaces the event.
 void replace_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event,
                  std::optional<lock::Millis> ttl = {});
@@ -99,8 +108,10 @@ void expire_key(TransactionBuffer& keys, const std::string& key, std::optional<l
 // Returns false if the key is absent.
 bool erase_key(TransactionBuffer& keys, const std::string& key);
 
+// Members of sorted sets with their scores.
+using Scores = std::map<std::string, double>;
 // Returns the members in the order of their scores.
-Reply members_of(const SortedSet& set, bool with_scores);
+Reply members_of(const Scores& scores, bool with_scores);
 // A pattern may be as long as a key, because the cost of matching grows with both lengths.
 std::optional<Reply> check_pattern(const std::string& pattern);
 struct ScanOptions {

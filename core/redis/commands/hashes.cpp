@@ -6,11 +6,18 @@
 namespace redis {
 namespace {
 
+void set_field(TransactionBuffer& keys, const Arguments& args, const std::string& text, const char* event) {
+  edit_key<Hash>(keys, args[1], event, [&](Hash& hash) {
+    hash.set(args[2], text);
+    return true;
+  });
+}
+
 Reply hash_get(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  const auto field = hash->find(args[2]);
-  return field == hash->end() ? Reply{Nil{}} : Reply{field->second};
+  const auto* text = hash->find(args[2]);
+  return text ? Reply{*text} : Reply{Nil{}};
 }
 
 Reply hash_get_several(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -19,9 +26,9 @@ Reply hash_get_several(TransactionBuffer& keys, const Arguments& args, const Tim
   Array array;
   ReplySize reply_size;
   for (std::size_t i = 2; i < args.size(); ++i) {
-    const auto field = hash->find(args[i]);
-    if (field != hash->end()) reply_size.add(field->second.size());
-    array.items.push_back(field == hash->end() ? Reply{Nil{}} : Reply{field->second});
+    const auto* text = hash->find(args[i]);
+    if (text) reply_size.add(text->size());
+    array.items.push_back(text ? Reply{*text} : Reply{Nil{}});
   }
   return {std::move(array)};
 }
@@ -29,37 +36,36 @@ Reply hash_get_several(TransactionBuffer& keys, const Arguments& args, const Tim
 Reply hash_set(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto name = to_upper(args[0]);
   if (args.size() % 2 != 0) return wrong_arity(name);
-  const auto* hash = value_of<Hash>(keys, args[1]);
-  if (!hash) return wrong_type();
-  Hash changed = *hash;
-  for (std::size_t i = 2; i < args.size(); i += 2) changed[args[i]] = args[i + 1];
-  const auto added = static_cast<std::int64_t>(changed.size() - hash->size());
-  update_key(keys, args[1], std::move(changed), "hset");
+  if (!value_of<Hash>(keys, args[1])) return wrong_type();
+  std::int64_t added = 0;
+  edit_key<Hash>(keys, args[1], "hset", [&](Hash& hash) {
+    for (std::size_t i = 2; i < args.size(); i += 2) added += hash.set(args[i], args[i + 1]) ? 1 : 0;
+    return true;
+  });
   return name == "HMSET" ? ok() : Reply{added};
 }
 
 Reply hash_set_new(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  Hash changed = *hash;
-  if (!changed.emplace(args[2], args[3]).second) return {std::int64_t{0}};
-  update_key(keys, args[1], std::move(changed), "hset");
+  if (hash->find(args[2])) return {std::int64_t{0}};
+  set_field(keys, args, args[3], "hset");
   return {std::int64_t{1}};
 }
 
 Reply hash_erase(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const auto* hash = value_of<Hash>(keys, args[1]);
-  if (!hash) return wrong_type();
-  Hash changed = *hash;
+  if (!value_of<Hash>(keys, args[1])) return wrong_type();
   std::int64_t erased = 0;
-  for (std::size_t i = 2; i < args.size(); ++i) erased += static_cast<std::int64_t>(changed.erase(args[i]));
-  if (erased > 0) update_key(keys, args[1], std::move(changed), "hdel");
+  edit_key<Hash>(keys, args[1], "hdel", [&](Hash& hash) {
+    for (std::size_t i = 2; i < args.size(); ++i) erased += hash.erase(args[i]) ? 1 : 0;
+    return erased > 0;
+  });
   return {erased};
 }
 
 Reply hash_exists(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* hash = value_of<Hash>(keys, args[1]);
-  return hash ? Reply{std::int64_t{hash->contains(args[2])}} : wrong_type();
+  return hash ? Reply{std::int64_t{hash->find(args[2]) != nullptr}} : wrong_type();
 }
 
 Reply hash_increment(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -67,14 +73,12 @@ Reply hash_increment(TransactionBuffer& keys, const Arguments& args, const Timin
   if (!by) return not_an_integer();
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  Hash changed = *hash;
-  const auto [field, is_new] = changed.try_emplace(args[2], "0");
-  const auto before = integer_of(field->second);
+  const auto* text = hash->find(args[2]);
+  const auto before = text ? integer_of(*text) : 0;
   if (!before) return error("hash value is not an integer");
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, *by, &sum)) return error("increment or decrement would overflow");
-  field->second = std::to_string(sum);
-  update_key(keys, args[1], std::move(changed), "hincrby");
+  set_field(keys, args, std::to_string(sum), "hincrby");
   return {sum};
 }
 
@@ -102,22 +106,19 @@ Reply hash_increment_float(TransactionBuffer& keys, const Arguments& args, const
   if (std::isinf(*by)) return error("value is NaN or Infinity");
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  Hash changed = *hash;
-  auto& text = changed.try_emplace(args[2], "0").first->second;
-  const auto before = long_number_of(text);
+  const auto* text = hash->find(args[2]);
+  const auto before = long_number_of(text ? *text : "0");
   if (!before) return error("hash value is not a float");
   auto sum = sum_of(*before, *by);
-  if (sum.is_failure()) return sum;
-  text = base::get<std::string>(sum.value);
-  update_key(keys, args[1], std::move(changed), "hincrbyfloat");
+  if (!sum.is_failure()) set_field(keys, args, base::get<std::string>(sum.value), "hincrbyfloat");
   return sum;
 }
 
 Reply hash_length(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  const auto field = hash->find(args[2]);
-  return {field == hash->end() ? std::int64_t{0} : static_cast<std::int64_t>(field->second.size())};
+  const auto* text = hash->find(args[2]);
+  return {std::int64_t{text ? std::ssize(*text) : 0}};
 }
 
 Reply hash_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {

@@ -6,12 +6,6 @@
 namespace redis {
 namespace {
 
-std::string take(List& list, bool from_left) {
-  auto item = std::move(from_left ? list.front() : list.back());
-  from_left ? list.pop_front() : list.pop_back();
-  return item;
-}
-
 const char* push_event(bool to_left) {
   return to_left ? "lpush" : "rpush";
 }
@@ -20,13 +14,22 @@ const char* pop_event(bool from_left) {
   return from_left ? "lpop" : "rpop";
 }
 
-// Removes up to `count` items from `list`, which is the value of `key`, and returns them.
-Arguments pop_items(TransactionBuffer& keys, const std::string& key, List list, bool from_left,
-                    std::int64_t count) {
+// Removes up to `count` items from the list, and returns them.
+Arguments pop_items(TransactionBuffer& keys, const std::string& key, bool from_left, std::int64_t count) {
   Arguments popped;
-  for (; count > 0 && !list.empty(); --count) popped.push_back(take(list, from_left));
-  if (!popped.empty()) update_key(keys, key, std::move(list), pop_event(from_left));
+  edit_key<List>(keys, key, pop_event(from_left), [&](List& list) {
+    for (; count > 0 && !list.empty(); --count) popped.push_back(list.pop(from_left));
+    return !popped.empty();
+  });
   return popped;
+}
+
+void push_items(TransactionBuffer& keys, const std::string& key, bool to_left,
+                std::span<const std::string> items) {
+  edit_key<List>(keys, key, push_event(to_left), [&](List& list) {
+    for (const auto& item : items) list.push(item, to_left);
+    return true;
+  });
 }
 
 Reply list_push(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -34,11 +37,9 @@ Reply list_push(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (!list) return wrong_type();
   const auto name = to_upper(args[0]);
   if (name.ends_with('X') && list->empty()) return {std::int64_t{0}};
-  List changed = *list;
-  for (std::size_t i = 2; i < args.size(); ++i)
-    name.starts_with('L') ? changed.push_front(args[i]) : changed.push_back(args[i]);
-  const auto size = static_cast<std::int64_t>(changed.size());
-  update_key(keys, args[1], std::move(changed), push_event(name.starts_with('L')));
+  const auto items = std::span(args).subspan(2);
+  const auto size = static_cast<std::int64_t>(list->size() + items.size());
+  push_items(keys, args[1], name.starts_with('L'), items);
   return {size};
 }
 
@@ -49,7 +50,7 @@ Reply list_pop(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
   if (list->empty()) return args.size() > 2 ? Reply{NilArray{}} : Reply{Nil{}};
-  const auto popped = pop_items(keys, args[1], *list, to_upper(args[0]) == "LPOP", *count);
+  const auto popped = pop_items(keys, args[1], to_upper(args[0]) == "LPOP", *count);
   return args.size() > 2 ? texts(popped) : Reply{popped.front()};
 }
 
@@ -63,16 +64,22 @@ std::int64_t resolve_index(std::int64_t index, std::int64_t size) {
   return index < 0 ? index + size : index;
 }
 
+// Returns the half-open range of the positions from `first` to `last`.
+std::pair<std::size_t, std::size_t> positions_in(const List& list, std::int64_t first, std::int64_t last) {
+  const std::int64_t size = std::ssize(list);
+  const auto begin = std::clamp<std::int64_t>(resolve_index(first, size), 0, size);
+  const auto end = std::clamp<std::int64_t>(resolve_index(last, size), begin - 1, size - 1) + 1;
+  return {static_cast<std::size_t>(begin), static_cast<std::size_t>(end)};
+}
+
 Reply list_range(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto first = integer_of(args[2]), last = integer_of(args[3]);
   if (!first || !last) return not_an_integer();
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
-  const auto count = static_cast<std::int64_t>(list->size());
   Array array;
-  const auto to = std::min(resolve_index(*last, count), count - 1);
-  for (auto i = std::max<std::int64_t>(resolve_index(*first, count), 0); i <= to; ++i)
-    array.items.push_back({(*list)[static_cast<std::size_t>(i)]});
+  for (auto [at, end] = positions_in(*list, *first, *last); at < end; ++at)
+    array.items.push_back({(*list)[at]});
   return {std::move(array)};
 }
 
@@ -92,27 +99,28 @@ Reply list_remove(TransactionBuffer& keys, const Arguments& args, const Timing&)
   if (!count) return not_an_integer();
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
-  List changed = *list;
-  if (*count < 0) std::ranges::reverse(changed);
-  const auto size = std::ssize(changed);
+  const auto size = std::ssize(*list);
   const auto most = *count == 0 ? size : std::abs(std::max<std::int64_t>(*count, -size));
-  std::int64_t removed = 0;
-  std::erase_if(changed,
-                [&](const std::string& item) { return item == args[3] && removed < most && ++removed > 0; });
-  if (*count < 0) std::ranges::reverse(changed);
-  if (removed > 0) update_key(keys, args[1], std::move(changed), "lrem");
-  return {removed};
+  std::size_t removed = 0;
+  edit_key<List>(keys, args[1], "lrem", [&](List& changed) {
+    removed = changed.remove(args[3], static_cast<std::size_t>(most), *count >= 0);
+    return removed > 0;
+  });
+  return {static_cast<std::int64_t>(removed)};
 }
 
-Reply list_trim(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
-  auto kept = list_range(keys, args, timing);
-  auto* array = base::get_if<Array>(&kept.value);
-  if (!array) return kept;
+Reply list_trim(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto first = integer_of(args[2]), last = integer_of(args[3]);
+  if (!first || !last) return not_an_integer();
+  if (!value_of<List>(keys, args[1])) return wrong_type();
   // In Redis, LTRIM counts as a change of an existing list even if it removes nothing.
   if (!keys.read(args[1]).value) return ok();
-  List changed;
-  for (auto& item : array->items) changed.push_back(std::move(base::get<std::string>(item.value)));
-  update_key(keys, args[1], std::move(changed), "ltrim");
+  edit_key<List>(keys, args[1], "ltrim", [&](List& list) {
+    const auto [begin, end] = positions_in(list, *first, *last);
+    while (list.size() > end) list.pop(false);
+    while (list.size() > end - begin) list.pop(true);
+    return true;
+  });
   return ok();
 }
 
@@ -124,9 +132,10 @@ Reply list_set(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (!index) return not_an_integer();
   const auto i = resolve_index(*index, static_cast<std::int64_t>(list->size()));
   if (i < 0 || i >= static_cast<std::int64_t>(list->size())) return error("index out of range");
-  List changed = *list;
-  changed[static_cast<std::size_t>(i)] = args[3];
-  update_key(keys, args[1], std::move(changed), "lset");
+  edit_key<List>(keys, args[1], "lset", [&](List& changed) {
+    changed.replace(static_cast<std::size_t>(i), args[3]);
+    return true;
+  });
   return ok();
 }
 
@@ -136,12 +145,13 @@ Reply list_insert(TransactionBuffer& keys, const Arguments& args, const Timing&)
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
   if (list->empty()) return {std::int64_t{0}};
-  List changed = *list;
-  const auto at = std::ranges::find(changed, args[3]);
-  if (at == changed.end()) return {std::int64_t{-1}};
-  changed.insert(at + (where == "AFTER" ? 1 : 0), args[4]);
-  const auto size = static_cast<std::int64_t>(changed.size());
-  update_key(keys, args[1], std::move(changed), "linsert");
+  const auto pivot = static_cast<std::size_t>(std::ranges::find(*list, args[3]) - list->begin());
+  if (pivot == list->size()) return {std::int64_t{-1}};
+  const std::int64_t size = std::ssize(*list) + 1;
+  edit_key<List>(keys, args[1], "linsert", [&](List& changed) {
+    changed.insert(pivot + (where == "AFTER" ? 1 : 0), args[4]);
+    return true;
+  });
   return {size};
 }
 
@@ -151,16 +161,10 @@ Reply move_item(TransactionBuffer& keys, const Arguments& args, bool from_left, 
   if (!from) return wrong_type();
   if (from->empty()) return {Nil{}};
   if (!to) return wrong_type();
-  List less = *from;
-  const auto item = take(less, from_left);
-  List more = args[1] == args[2] ? less : *to;
-  to_left ? more.push_front(item) : more.push_back(item);
-  update_key(keys, args[2], std::move(more), push_event(to_left));
-  if (args[1] == args[2]) {
-    keys.notify(args[1], pop_event(from_left));
-  } else {
-    update_key(keys, args[1], std::move(less), pop_event(from_left));
-  }
+  const auto item = (*from)[from_left ? 0 : from->size() - 1];
+  // As in Redis, the push is reported first. It also keeps a list that rotates from becoming empty.
+  push_items(keys, args[2], to_left, {&item, 1});
+  pop_items(keys, args[1], from_left, 1);
   return {item};
 }
 
@@ -187,7 +191,7 @@ Reply list_pop_blocking(TransactionBuffer& keys, const Arguments& args, const Ti
     const auto* list = value_of<List>(keys, args[i]);
     if (!list) return wrong_type();
     if (list->empty()) continue;
-    return texts({args[i], pop_items(keys, args[i], *list, to_upper(args[0]) == "BLPOP", 1).front()});
+    return texts({args[i], pop_items(keys, args[i], to_upper(args[0]) == "BLPOP", 1).front()});
   }
   return {NilArray{}};
 }
@@ -210,7 +214,7 @@ Reply list_pop_several(TransactionBuffer& keys, const Arguments& args, const Tim
   for (const auto& name : *names) {
     const auto* list = value_of<List>(keys, name);
     if (!list) return wrong_type();
-    if (!list->empty()) return {Array{{{name}, texts(pop_items(keys, name, *list, side == "LEFT", *count))}}};
+    if (!list->empty()) return {Array{{{name}, texts(pop_items(keys, name, side == "LEFT", *count))}}};
   }
   return {NilArray{}};
 }

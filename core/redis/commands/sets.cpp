@@ -7,23 +7,28 @@
 namespace redis {
 namespace {
 
-Reply members(const Set& set) {
+template <class Texts>
+Reply members(const Texts& set) {
   std::vector<Reply> items;
   for (const auto& member : set) items.push_back({member});
   return {Members{std::move(items)}};
 }
 
-Reply set_change(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const auto* set = value_of<Set>(keys, args[1]);
-  if (!set) return wrong_type();
-  const bool adds = to_upper(args[0]) == "SADD";
-  Set changed = *set;
+// Returns the number of members that were added or removed.
+std::int64_t change_members(TransactionBuffer& keys, const std::string& key, bool adds,
+                            std::span<const std::string> members, const char* event) {
   std::int64_t count = 0;
-  for (std::size_t i = 2; i < args.size(); ++i)
-    count += adds ? std::int64_t{changed.insert(args[i]).second}
-                  : static_cast<std::int64_t>(changed.erase(args[i]));
-  if (count > 0) update_key(keys, args[1], std::move(changed), adds ? "sadd" : "srem");
-  return {count};
+  edit_key<Set>(keys, key, event, [&](Set& set) {
+    for (const auto& member : members) count += (adds ? set.insert(member) : set.erase(member)) ? 1 : 0;
+    return count > 0;
+  });
+  return count;
+}
+
+Reply set_change(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (!value_of<Set>(keys, args[1])) return wrong_type();
+  const bool adds = to_upper(args[0]) == "SADD";
+  return {change_members(keys, args[1], adds, std::span(args).subspan(2), adds ? "sadd" : "srem")};
 }
 
 Reply set_has(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -55,27 +60,31 @@ Reply set_move(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (!from || !to) return wrong_type();
   if (!from->contains(args[3])) return {std::int64_t{0}};
   if (args[1] == args[2]) return {std::int64_t{1}};
-  Set less = *from, more = *to;
-  less.erase(args[3]);
-  update_key(keys, args[1], std::move(less), "srem");
-  if (more.insert(args[3]).second) update_key(keys, args[2], std::move(more), "sadd");
+  change_members(keys, args[1], false, {&args[3], 1}, "srem");
+  change_members(keys, args[2], true, {&args[3], 1}, "sadd");
   return {std::int64_t{1}};
 }
 
 // Draws up to `count` different members. A negative count draws exactly that many, and may repeat a member.
 Arguments draw_members(const Set& set, std::int64_t count, const Timing& timing) {
   auto random = next_random(timing);
-  std::vector<std::string_view> left(set.begin(), set.end());
+  const auto all = set.ranked();
+  // The last member that is left takes the position of a drawn one (Fisher and Yates).
+  std::map<std::size_t, const std::string*> moved;
+  const auto member_at = [&](std::size_t position) {
+    const auto at = moved.find(position);
+    return at == moved.end() ? all[position] : at->second;
+  };
   Arguments drawn;
   ReplySize reply_size;
-  for (auto wanted = std::abs(count); wanted > 0 && !left.empty(); --wanted) {
-    auto& member = left[random.below(left.size())];
-    drawn.emplace_back(member);
+  auto left = all.size();
+  for (auto wanted = std::abs(count); wanted > 0 && left > 0; --wanted) {
+    const auto position = random.below(left);
+    drawn.push_back(*member_at(position));
     if (count < 0) {
-      reply_size.add(member.size() + sizeof(std::string));
+      reply_size.add(drawn.back().size() + sizeof(std::string));
     } else {
-      member = left.back();
-      left.pop_back();
+      moved[position] = member_at(--left);
     }
   }
   return drawn;
@@ -88,11 +97,7 @@ Reply set_pop(TransactionBuffer& keys, const Arguments& args, const Timing& timi
   const auto* set = value_of<Set>(keys, args[1]);
   if (!set) return wrong_type();
   const auto drawn = draw_members(*set, *count, timing);
-  if (!drawn.empty()) {
-    Set changed = *set;
-    for (const auto& member : drawn) changed.erase(member);
-    update_key(keys, args[1], std::move(changed), "spop");
-  }
+  change_members(keys, args[1], false, drawn, "spop");
   if (args.size() > 2) return {Members{base::get<Array>(texts(drawn).value).items}};
   return drawn.empty() ? Reply{Nil{}} : Reply{drawn.front()};
 }
@@ -115,18 +120,20 @@ Reply set_combine(TransactionBuffer& keys, const Arguments& args, const Timing&)
   const auto name = to_upper(args[0]);
   const bool stores = name.ends_with("STORE");
   const std::size_t first = stores ? 2 : 1;
-  Set result;
+  std::set<std::string> found;
   for (std::size_t i = first; i < args.size(); ++i) {
     const auto* set = value_of<Set>(keys, args[i]);
     if (!set) return wrong_type();
     if (i == first || name.starts_with("SUNION")) {
-      result.insert(set->begin(), set->end());
+      found.insert(set->begin(), set->end());
     } else {
       const bool keeps = name.starts_with("SINTER");
-      std::erase_if(result, [&](const std::string& member) { return set->contains(member) != keeps; });
+      std::erase_if(found, [&](const std::string& member) { return set->contains(member) != keeps; });
     }
   }
-  if (!stores) return members(result);
+  if (!stores) return members(found);
+  Set result;
+  while (!found.empty()) result.insert(std::move(found.extract(found.begin()).value()));
   const auto size = static_cast<std::int64_t>(result.size());
   const char* event = name == "SUNIONSTORE"   ? "sunionstore"
                       : name == "SINTERSTORE" ? "sinterstore"

@@ -8,7 +8,7 @@ namespace redis {
 namespace {
 
 struct Source {
-  const SortedSet* scores;
+  const Scores* scores;
   double weight = 1;
 };
 
@@ -52,22 +52,22 @@ std::optional<Reply> read_options(const Arguments& args, std::size_t first, bool
 }
 
 // Returns nullopt if the key has another type.
-std::optional<SortedSet> scores_of(TransactionBuffer& keys, const std::string& key) {
+std::optional<Scores> scores_of(TransactionBuffer& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
-  if (!value) return SortedSet();
-  if (const auto* sorted = base::get_if<SortedSet>(&*value)) return *sorted;
+  if (!value) return Scores();
+  if (const auto* sorted = base::get_if<SortedSet>(&*value)) return Scores(sorted->begin(), sorted->end());
   const auto* set = base::get_if<Set>(&*value);
   if (!set) return std::nullopt;
-  SortedSet scores;
+  Scores scores;
   for (const auto& member : *set) scores[member] = 1;
   return scores;
 }
 
-SortedSet combined(const TransactionBuffer& keys, Combination& combination, bool is_union) {
+Scores combined(const TransactionBuffer& keys, Combination& combination, bool is_union) {
   // Redis begins with the smallest set, and the order decides how sums are rounded.
   std::ranges::stable_sort(combination.sources, {},
                            [](const Source& source) { return source.scores->size(); });
-  SortedSet result;
+  Scores result;
   for (const auto& source : combination.sources) {
     keys.check_time();
     const bool adds = is_union || &source == &combination.sources.front();
@@ -95,7 +95,7 @@ Reply sorted_combine(TransactionBuffer& keys, const Arguments& args, const Timin
   const auto names = counted_keys(args, static_cast<int>(count_at));
   if (!names) return syntax_error();
   // A key that is named many times is copied once.
-  std::map<std::string, std::optional<SortedSet>> sets;
+  std::map<std::string, std::optional<Scores>> sets;
   Combination combination;
   for (const auto& key : *names) {
     auto& scores = sets[key];
@@ -105,8 +105,10 @@ Reply sorted_combine(TransactionBuffer& keys, const Arguments& args, const Timin
   }
   if (auto invalid = read_options(args, count_at + names->size() + 1, stores, combination)) return *invalid;
   const bool is_union = name.starts_with("zunion");
-  auto result = combined(keys, combination, is_union);
-  if (!stores) return members_of(result, combination.with_scores);
+  const auto scores = combined(keys, combination, is_union);
+  if (!stores) return members_of(scores, combination.with_scores);
+  SortedSet result;
+  for (const auto& [member, score] : scores) result.set(member, score);
   const auto size = static_cast<std::int64_t>(result.size());
   replace_key(keys, args[1], std::move(result), is_union ? "zunionstore" : "zinterstore");
   return {size};

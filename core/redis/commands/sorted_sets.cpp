@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <functional>
+#include <iterator>
 
 #include "core/redis/commands/commands.hpp"
 
@@ -9,13 +11,8 @@ namespace redis {
 namespace {
 
 // Members are ordered by score, and then by their bytes.
-using Ranked = std::vector<std::pair<double, std::string>>;
-Ranked ranked(const SortedSet& set) {
-  Ranked all;
-  for (const auto& [member, score] : set) all.emplace_back(score, member);
-  std::ranges::sort(all);
-  return all;
-}
+using Ranked = std::vector<const SortedSet::Item*>;
+using RankedView = std::span<const SortedSet::Item* const>;
 
 // An end of a range. One that begins with `(` is exclusive.
 template <class Value>
@@ -51,7 +48,8 @@ struct Range {
   bool with_scores = false;
 };
 
-std::optional<Reply> keep_ranks(Ranked& all, const std::string& first, const std::string& last) {
+std::optional<Reply> keep_ranks(RankedView& all, bool from_end, const std::string& first,
+                                const std::string& last) {
   const auto from = integer_of(first), to = integer_of(last);
   if (!from || !to) return not_an_integer();
   const auto size = static_cast<std::int64_t>(all.size());
@@ -60,22 +58,31 @@ std::optional<Reply> keep_ranks(Ranked& all, const std::string& first, const std
   };
   const auto begin = std::clamp<std::int64_t>(resolve_index(*from), 0, size);
   const auto end = std::clamp<std::int64_t>(std::min(resolve_index(*to), size - 1) + 1, begin, size);
-  all = Ranked(all.begin() + begin, all.begin() + end);
+  all = from_end ? RankedView(all.end() - end, all.end() - begin)
+                 : RankedView(all.begin() + begin, all.begin() + end);
   return std::nullopt;
 }
 
-std::optional<Reply> keep_scores(Ranked& all, const std::string& min, const std::string& max) {
+// Requires that the members below the range come first, and those above it last.
+template <class Below, class Above>
+void keep_between(RankedView& all, const Below& is_below, const Above& is_above) {
+  const auto begin = std::ranges::partition_point(all, is_below);
+  all = {begin, std::partition_point(begin, all.end(), std::not_fn(is_above))};
+}
+
+std::optional<Reply> keep_scores(RankedView& all, const std::string& min, const std::string& max) {
   const auto from = score_bound(min), to = score_bound(max);
   if (!from || !to) return error("min or max is not a float");
-  std::erase_if(all, [&](const auto& one) {
-    const double score = one.first;
-    return score < from->value || (from->is_open && score == from->value) || score > to->value ||
-           (to->is_open && score == to->value);
-  });
+  keep_between(
+      all,
+      [&](const auto* one) { return from->is_open ? one->second <= from->value : one->second < from->value; },
+      [&](const auto* one) { return to->is_open ? one->second >= to->value : one->second > to->value; });
   return std::nullopt;
 }
 
-std::optional<Reply> keep_texts(Ranked& all, const std::string& min, const std::string& max) {
+// If the scores differ, the members of the range need not be adjacent. `all` then refers to `scattered`.
+std::optional<Reply> keep_texts(RankedView& all, Ranked& scattered, const std::string& min,
+                                const std::string& max) {
   const auto from = text_bound(min), to = text_bound(max);
   if (!from || !to) return error("min or max not valid string range item");
   // The result is negative if the member is before the bound.
@@ -83,47 +90,53 @@ std::optional<Reply> keep_texts(Ranked& all, const std::string& min, const std::
     if (bound.beyond != 0) return -bound.beyond;
     return member.compare(bound.text.value);
   };
-  std::erase_if(all, [&](const auto& one) {
-    const int low = compared(one.second, *from), high = compared(one.second, *to);
-    return low < 0 || (low == 0 && from->text.is_open) || high > 0 || (high == 0 && to->text.is_open);
-  });
+  const auto is_below = [&](const auto* one) {
+    return compared(one->first, *from) < (from->text.is_open ? 1 : 0);
+  };
+  const auto is_above = [&](const auto* one) {
+    return compared(one->first, *to) > (to->text.is_open ? -1 : 0);
+  };
+  if (all.empty() || all.front()->second == all.back()->second) {
+    keep_between(all, is_below, is_above);
+  } else {
+    std::ranges::copy_if(all, std::back_inserter(scattered),
+                         [&](const auto* one) { return !is_below(one) && !is_above(one); });
+    all = scattered;
+  }
   return std::nullopt;
 }
 
-// Keeps the members in the range, in its order. `first` is the greater bound if the order is reversed.
-std::optional<Reply> keep(Ranked& all, const Range& range, const std::string& first,
-                          const std::string& last) {
-  const bool by_rank = range.by == By::rank;
-  if (range.is_reversed && by_rank) std::ranges::reverse(all);
-  const auto& low = range.is_reversed && !by_rank ? last : first;
-  const auto& high = range.is_reversed && !by_rank ? first : last;
-  auto invalid = by_rank                 ? keep_ranks(all, low, high)
-                 : range.by == By::score ? keep_scores(all, low, high)
-                                         : keep_texts(all, low, high);
-  if (invalid) return invalid;
-  if (range.is_reversed && !by_rank) std::ranges::reverse(all);
+// Returns up to `count` members after the first `offset`, in the order in which they are counted.
+Ranked take(RankedView all, bool from_end, std::int64_t offset, std::int64_t count) {
   const auto size = static_cast<std::int64_t>(all.size());
-  const auto from = range.offset < 0 ? size : std::min(range.offset, size);
-  const auto to = range.count < 0 ? size : from + std::min(range.count, size - from);
-  all = Ranked(all.begin() + from, all.begin() + to);
-  return std::nullopt;
+  const auto from = offset < 0 ? size : std::min(offset, size);
+  const auto to = count < 0 ? size : from + std::min(count, size - from);
+  return from_end ? Ranked(all.rbegin() + from, all.rbegin() + to)
+                  : Ranked(all.begin() + from, all.begin() + to);
 }
 
-// Puts the members in the range of a command `NAME key first last` into `found`. As in Redis, an invalid
-// range is reported before a key of another type.
+// Puts the members in the range of a command `NAME key first last` into `found`. `first` is the greater score
+// or text if the order is reversed. As in Redis, an invalid range is reported before a key of another type.
 std::optional<Reply> select_range(TransactionBuffer& keys, const Arguments& args, const Range& range,
                                   Ranked& found) {
   const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (set) found = ranked(*set);
-  if (auto invalid = keep(found, range, args[2], args[3])) return invalid;
-  return set ? std::nullopt : std::optional(wrong_type());
+  auto all = set ? set->ranked() : RankedView();
+  const auto &low = args[range.is_reversed ? 3 : 2], &high = args[range.is_reversed ? 2 : 3];
+  Ranked scattered;
+  auto invalid = range.by == By::rank    ? keep_ranks(all, range.is_reversed, args[2], args[3])
+                 : range.by == By::score ? keep_scores(all, low, high)
+                                         : keep_texts(all, scattered, low, high);
+  if (invalid) return invalid;
+  if (!set) return wrong_type();
+  found = take(all, range.is_reversed, range.offset, range.count);
+  return std::nullopt;
 }
 
 Reply reply_of(const Ranked& all, bool with_scores) {
   std::vector<Reply> items;
-  for (const auto& [score, member] : all) {
-    items.push_back({member});
-    if (with_scores) items.push_back({Double{score}});
+  for (const auto* one : all) {
+    items.push_back({one->first});
+    if (with_scores) items.push_back({Double{one->second}});
   }
   return with_scores ? Reply{Pairs{std::move(items)}} : Reply{Array{std::move(items)}};
 }
@@ -181,12 +194,21 @@ Reply sorted_count(TransactionBuffer& keys, const Arguments& args, const Timing&
   return {static_cast<std::int64_t>(all.size())};
 }
 
-void remove_members(TransactionBuffer& keys, const std::string& key, const Ranked& removed,
-                    const char* event) {
-  if (removed.empty()) return;
-  SortedSet changed = *value_of<SortedSet>(keys, key);
-  for (const auto& one : removed) changed.erase(one.second);
-  update_key(keys, key, std::move(changed), event);
+// Returns the number of members that existed.
+std::int64_t remove_members(TransactionBuffer& keys, const std::string& key,
+                            std::span<const std::string> members, const char* event) {
+  std::int64_t removed = 0;
+  edit_key<SortedSet>(keys, key, event, [&](SortedSet& set) {
+    for (const auto& member : members) removed += set.erase(member) ? 1 : 0;
+    return removed > 0;
+  });
+  return removed;
+}
+
+Arguments names_of(const Ranked& all) {
+  Arguments names;
+  for (const auto* one : all) names.push_back(one->first);
+  return names;
 }
 
 Reply sorted_remove_range(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -196,8 +218,7 @@ Reply sorted_remove_range(TransactionBuffer& keys, const Arguments& args, const 
   const char* event = range.by == By::rank    ? "zremrangebyrank"
                       : range.by == By::score ? "zremrangebyscore"
                                               : "zremrangebylex";
-  remove_members(keys, args[1], all, event);
-  return {static_cast<std::int64_t>(all.size())};
+  return {remove_members(keys, args[1], names_of(all), event)};
 }
 
 struct AddOptions {
@@ -250,22 +271,21 @@ std::optional<double> new_score(const AddOptions& options, const double* old, do
 Reply sorted_add(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto options = add_options(args);
   if (auto invalid = check_add_options(args, options)) return *invalid;
-  const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return wrong_type();
-  SortedSet changed = *set;
+  if (!value_of<SortedSet>(keys, args[1])) return wrong_type();
   std::int64_t added = 0, moved = 0;
   std::optional<double> last;
-  for (std::size_t i = options.first; i < args.size(); i += 2) {
-    const auto at = changed.find(args[i + 1]);
-    const double* old = at == changed.end() ? nullptr : &at->second;
-    last = new_score(options, old, *number_of(args[i]));
-    if (!last) continue;
-    if (std::isnan(*last)) return error("resulting score is not a number (NaN)");
-    added += old ? 0 : 1;
-    moved += old && *old != *last ? 1 : 0;
-    changed[args[i + 1]] = *last;
-  }
-  if (added + moved > 0) update_key(keys, args[1], std::move(changed), options.increments ? "zincr" : "zadd");
+  edit_key<SortedSet>(keys, args[1], options.increments ? "zincr" : "zadd", [&](SortedSet& set) {
+    for (std::size_t i = options.first; i < args.size(); i += 2) {
+      const double* old = set.find(args[i + 1]);
+      last = new_score(options, old, *number_of(args[i]));
+      if (!last || std::isnan(*last) || (old && *old == *last)) continue;
+      ++(old ? moved : added);
+      set.set(args[i + 1], *last);
+    }
+    return added + moved > 0;
+  });
+  // Only an increment can have this result, and it has a single member.
+  if (last && std::isnan(*last)) return error("resulting score is not a number (NaN)");
   if (options.increments) return last ? Reply{Double{*last}} : Reply{Nil{}};
   return {added + (options.counts_changes ? moved : 0)};
 }
@@ -275,13 +295,8 @@ Reply sorted_increment(TransactionBuffer& keys, const Arguments& args, const Tim
 }
 
 Reply sorted_remove(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return wrong_type();
-  SortedSet changed = *set;
-  std::int64_t removed = 0;
-  for (std::size_t i = 2; i < args.size(); ++i) removed += static_cast<std::int64_t>(changed.erase(args[i]));
-  if (removed > 0) update_key(keys, args[1], std::move(changed), "zrem");
-  return {removed};
+  if (!value_of<SortedSet>(keys, args[1])) return wrong_type();
+  return {remove_members(keys, args[1], std::span(args).subspan(2), "zrem")};
 }
 
 Reply sorted_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -290,8 +305,8 @@ Reply sorted_size(TransactionBuffer& keys, const Arguments& args, const Timing&)
 }
 
 Reply score_in(const SortedSet& set, const std::string& member) {
-  const auto at = set.find(member);
-  return at == set.end() ? Reply{Nil{}} : Reply{Double{at->second}};
+  const double* score = set.find(member);
+  return score ? Reply{Double{*score}} : Reply{Nil{}};
 }
 
 Reply sorted_score(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -310,20 +325,18 @@ Reply sorted_scores(TransactionBuffer& keys, const Arguments& args, const Timing
 Reply sorted_rank(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* set = value_of<SortedSet>(keys, args[1]);
   if (!set) return wrong_type();
-  const auto all = ranked(*set);
-  const auto at = std::ranges::find(all, args[2], &Ranked::value_type::second);
-  if (at == all.end()) return {Nil{}};
-  const bool from_end = to_upper(args[0]) == "ZREVRANK";
-  return {static_cast<std::int64_t>(from_end ? all.end() - at - 1 : at - all.begin())};
+  if (!set->find(args[2])) return {Nil{}};
+  const auto rank = set->rank_of(args[2]);
+  return {static_cast<std::int64_t>(to_upper(args[0]) == "ZREVRANK" ? set->size() - 1 - rank : rank)};
 }
 
-Ranked pop(TransactionBuffer& keys, const std::string& key, const SortedSet& set, bool greatest,
-           std::int64_t count) {
-  auto all = ranked(set);
-  if (greatest) std::ranges::reverse(all);
-  all.resize(std::min(all.size(), static_cast<std::size_t>(count)));
-  remove_members(keys, key, all, greatest ? "zpopmax" : "zpopmin");
-  return all;
+// Returns the members with their scores. `set` is the value of `key`.
+Pairs pop(TransactionBuffer& keys, const std::string& key, const SortedSet& set, bool greatest,
+          std::int64_t count) {
+  const auto popped = take(set.ranked(), greatest, 0, count);
+  auto reply = reply_of(popped, true);
+  remove_members(keys, key, names_of(popped), greatest ? "zpopmax" : "zpopmin");
+  return std::move(base::get<Pairs>(reply.value));
 }
 
 Reply sorted_pop(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -332,8 +345,8 @@ Reply sorted_pop(TransactionBuffer& keys, const Arguments& args, const Timing&) 
   if (!count || *count < 0) return error("value is out of range, must be positive");
   const auto* set = value_of<SortedSet>(keys, args[1]);
   if (!set) return wrong_type();
-  auto reply = reply_of(pop(keys, args[1], *set, to_upper(args[0]) == "ZPOPMAX", *count), true);
-  return args.size() > 2 ? reply : Reply{Array{base::get<Pairs>(reply.value).items}};
+  auto popped = pop(keys, args[1], *set, to_upper(args[0]) == "ZPOPMAX", *count);
+  return args.size() > 2 ? Reply{std::move(popped)} : Reply{Array{std::move(popped.items)}};
 }
 
 // BZPOPMIN and BZPOPMAX pop from the first non-empty set.
@@ -344,7 +357,7 @@ Reply sorted_pop_blocking(TransactionBuffer& keys, const Arguments& args, const 
     if (!set) return wrong_type();
     if (set->empty()) continue;
     const auto popped = pop(keys, args[i], *set, to_upper(args[0]) == "BZPOPMAX", 1);
-    return {Array{{{args[i]}, {popped.front().second}, {Double{popped.front().first}}}}};
+    return {Array{{{args[i]}, popped.items[0], popped.items[1]}}};
   }
   return {NilArray{}};
 }
@@ -396,8 +409,11 @@ constexpr Command kSortedSetCommands[] = {
 
 }  // namespace
 
-Reply members_of(const SortedSet& set, bool with_scores) {
-  return reply_of(ranked(set), with_scores);
+Reply members_of(const Scores& scores, bool with_scores) {
+  Ranked all;
+  for (const auto& one : scores) all.push_back(&one);
+  std::ranges::stable_sort(all, {}, &Scores::value_type::second);
+  return reply_of(all, with_scores);
 }
 
 std::span<const Command> sorted_set_commands() {

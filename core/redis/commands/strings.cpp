@@ -142,8 +142,7 @@ Reply text_mset(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const bool only_new = to_upper(args[0]) == "MSETNX";
   if (args.size() % 2 == 0) return wrong_arity(args[0]);
   bool any_exists = false;
-  for (std::size_t i = 1; i < args.size(); i += 2)
-    any_exists = keys.read(args[i]).value.has_value() || any_exists;
+  for (std::size_t i = 1; i < args.size(); i += 2) any_exists = keys.read(args[i]).value || any_exists;
   if (only_new && any_exists) return {std::int64_t{0}};
   for (std::size_t i = 1; i < args.size(); i += 2) set_text(keys, args[i], args[i + 1]);
   return only_new ? Reply{std::int64_t{1}} : ok();
@@ -152,9 +151,12 @@ Reply text_mset(TransactionBuffer& keys, const Arguments& args, const Timing&) {
 Reply text_append(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
-  const std::string longer = *text + args[2];
-  update_key(keys, args[1], longer, "append");
-  return {static_cast<std::int64_t>(longer.size())};
+  const auto size = std::ssize(*text) + std::ssize(args[2]);
+  edit_key<std::string>(keys, args[1], "append", [&](std::string& changed) {
+    changed += args[2];
+    return true;
+  });
+  return {std::int64_t{size}};
 }
 
 Reply text_length(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -218,12 +220,13 @@ Reply text_replace(TransactionBuffer& keys, const Arguments& args, const Timing&
     return error("string exceeds maximum allowed size (proto-max-bulk-len)");
   if (*from > std::int64_t{lock::kTransactionBytesMax}) throw LimitExceeded{transaction_too_large()};
   const auto at = static_cast<std::size_t>(*from);
-  std::string changed = *text;
-  changed.resize(std::max(changed.size(), at + args[3].size()));
-  changed.replace(at, args[3].size(), args[3]);
-  const auto size = static_cast<std::int64_t>(changed.size());
-  update_key(keys, args[1], std::move(changed), "setrange");
-  return {size};
+  const auto size = std::max(text->size(), at + args[3].size());
+  edit_key<std::string>(keys, args[1], "setrange", [&](std::string& changed) {
+    changed.resize(size);
+    changed.replace(at, args[3].size(), args[3]);
+    return true;
+  });
+  return {static_cast<std::int64_t>(size)};
 }
 
 constexpr Command kStringCommands[] = {

@@ -16,12 +16,13 @@ std::string join_events(const std::vector<const char*>& events) {
   return joined;
 }
 
-// A stored zero has no sign, and later commands of the transaction must see the same.
-Value as_stored(Value value) {
-  if (auto* set = base::get_if<SortedSet>(&value)) {
-    for (auto& [member, score] : *set) score += 0.0;
-  }
-  return value;
+// The value itself is not constant, so that edit() may change one that is not shared.
+std::shared_ptr<const Value> share(Value value) {
+  return std::make_shared<Value>(std::move(value));
+}
+
+std::size_t memory_of_value(const TransactionBuffer::Key& key) {
+  return key.value ? sizeof(Value) + memory_of(*key.value) : 0;
 }
 
 void remove_events(lock::Transaction& transaction) {
@@ -43,17 +44,15 @@ Reply values_too_large() {
                   std::to_string(kValueMemoryMax >> 20) + " MiB of memory; use fewer keys"}};
 }
 
-void TransactionBuffer::store(Key& entry, Value value) {
-  entry.memory = memory_of(value);
-  entry.value = std::move(value);
+void TransactionBuffer::check_memory() const {
   std::size_t total = 0;
-  for (const auto& [name, key] : keys_) total += key.memory;
+  for (const auto& [name, key] : keys_) total += memory_of_value(key);
   if (total > kValueMemoryMax) throw LimitExceeded{values_too_large()};
 }
 
 std::size_t TransactionBuffer::memory() const {
   std::size_t bytes = 0;
-  for (const auto& [name, key] : keys_) bytes += sizeof(key) + name.size() + key.memory;
+  for (const auto& [name, key] : keys_) bytes += sizeof(key) + name.size() + memory_of_value(key);
   for (const auto& [prefix, listing] : listings_) bytes += listing.memory;
   for (const auto& [channel, message] : messages_) bytes += channel.size() + message.size();
   return bytes;
@@ -62,12 +61,12 @@ std::size_t TransactionBuffer::memory() const {
 void TransactionBuffer::load(const std::string& key, const lock::KeyView* view) {
   Key& entry = keys_[key] = Key{};
   if (!view) return;
-  entry = {std::nullopt, view->left, view->created, {}, view->revision};
-  store(entry, decode(view->value.view()));
+  entry = {share(decode(view->value.view())), view->left, view->created, {}, view->revision};
+  check_memory();
 }
 
 void TransactionBuffer::assume(const std::string& key, std::optional<Value> value, lock::Revision revision) {
-  Key entry{std::move(value)};
+  Key entry{value ? share(std::move(*value)) : nullptr};
   entry.revision = revision;
   entry.is_assumed = true;
   keys_[key] = std::move(entry);
@@ -128,25 +127,25 @@ void TransactionBuffer::publish(const std::string& channel, const std::string& m
   messages_.emplace_back(channel, message);
 }
 
-void TransactionBuffer::check_size(const Value& value) {
-  const auto* text = base::get_if<std::string>(&value);
-  if (text && text->size() > lock::kTransactionBytesMax) throw LimitExceeded{transaction_too_large()};
-}
-
 void TransactionBuffer::check_own_change(const Key& key) const {
   if (key.first_changed_at != 0 && key.first_changed_at <= earlier_changes_) throw LimitExceeded{};
 }
 
-bool TransactionBuffer::keeps_events_within(std::size_t bytes_max) const {
-  constexpr std::size_t kEventBytes = 16;
-  std::size_t bytes = 0;
+bool TransactionBuffer::fits_with_events() const {
+  // The limit on one value is this much lower than that on a transaction.
+  constexpr std::size_t kMarginBytes = 2u << 10;
+  constexpr std::size_t kEventBytes = 17;                               // the longest name and a space
+  constexpr std::size_t kMessageBytes = lock::kMessageKeys.size() + 4;  // with a slash and a number
+  std::size_t bytes = kMarginBytes;
   for (const auto& [name, key] : keys_) {
     if (key.events.size() > kEventsPerKeyMax) return false;
-    bytes +=
-        key.changed_at == 0 ? name.size() : 2 * name.size() + key.memory + kEventBytes * key.events.size();
+    bytes += name.size();
+    if (key.changed_at == 0) continue;
+    bytes += name.size() + (key.value ? encoded_size(*key.value) : 0) + kEventBytes * key.events.size();
   }
-  for (const auto& [channel, message] : messages_) bytes += channel.size() + message.size();
-  return bytes <= bytes_max;
+  for (const auto& [prefix, listing] : listings_) bytes += 2 * prefix.size();
+  for (const auto& [channel, message] : messages_) bytes += kMessageBytes + channel.size() + message.size();
+  return bytes <= lock::kTransactionBytesMax;
 }
 
 TransactionBuffer::Key& TransactionBuffer::begin_write(const std::string& key) {
@@ -157,17 +156,35 @@ TransactionBuffer::Key& TransactionBuffer::begin_write(const std::string& key) {
   return entry;
 }
 
+void TransactionBuffer::write(const std::string& key, std::shared_ptr<const Value> value) {
+  if (is_empty(*value)) return erase(key);
+  const auto* text = base::get_if<std::string>(value.get());
+  if (text && text->size() > lock::kTransactionBytesMax) throw LimitExceeded{transaction_too_large()};
+  begin_write(key).value = std::move(value);
+  check_memory();
+}
+
 void TransactionBuffer::change(const std::string& key, Value value) {
-  check_size(value);
-  if (is_empty(value)) return erase(key);
-  Key& entry = begin_write(key);
-  store(entry, as_stored(std::move(value)));
+  write(key, share(std::move(value)));
+}
+
+bool TransactionBuffer::edit(const std::string& key, Value if_absent,
+                             const std::function<bool(Value&)>& apply) {
+  Key& entry = at(key);
+  if (entry.value.use_count() > 1) entry.value = share(*entry.value);
+  auto value = entry.value ? entry.value : share(std::move(if_absent));
+  if (!apply(*std::const_pointer_cast<Value>(value))) return false;
+  write(key, std::move(value));
+  return true;
 }
 
 void TransactionBuffer::set(const std::string& key, Value value, std::optional<lock::Millis> ttl) {
-  check_size(value);
+  change(key, std::move(value));
+  set_expiry(key, ttl);
+}
+
+void TransactionBuffer::set_expiry(const std::string& key, std::optional<lock::Millis> ttl) {
   Key& entry = begin_write(key);
-  store(entry, as_stored(std::move(value)));
   entry.left = ttl;
   entry.keeps_expiry = false;
 }
@@ -177,7 +194,6 @@ void TransactionBuffer::erase(const std::string& key) {
   ++changes_;
   if (!entry.value) return;
   entry.value.reset();
-  entry.memory = 0;
   entry.left.reset();
   entry.changed_at = entry.first_changed_at = changes_;
   entry.keeps_expiry = false;
@@ -247,7 +263,7 @@ std::optional<std::string> channel_of(std::string_view key) {
 std::vector<TransactionBuffer::Known> TransactionBuffer::known_after(const lock::Committed& committed) const {
   std::vector<Known> known;
   for (const auto* changed : changed_keys()) {
-    if (changed->second.value) known.push_back({changed->first, *changed->second.value, {}});
+    if (changed->second.value) known.push_back({changed->first, changed->second.value, {}});
   }
   for (std::size_t i = 0; i < known.size(); ++i) {
     const bool is_last = known[i].key == written_last_;

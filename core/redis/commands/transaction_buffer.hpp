@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -45,7 +46,7 @@ class TransactionBuffer {
     std::vector<std::string> others = {};  // further keys to read with `key`
   };
   struct Key {
-    std::optional<Value> value;  // nullopt if the key is absent
+    std::shared_ptr<const Value> value;  // null if the key is absent; saved() shares it
     std::optional<lock::Millis> left = {};
     lock::Revision created = {};
     std::vector<const char*> events = {};  // the keyspace events of the changes
@@ -55,7 +56,6 @@ class TransactionBuffer {
     std::uint64_t changed_at = 0;        // changes() after the last change; 0: the key is unchanged
     std::uint64_t first_changed_at = 0;  // likewise, after the first change since it was loaded or erased
     bool keeps_expiry = true;
-    std::size_t memory = 0;  // of the value
   };
 
   // Commands name keys without the prefix of the selected database. load(), assume(), forget() and the
@@ -100,8 +100,13 @@ class TransactionBuffer {
   const Key& read_with_metadata(const std::string& key);
   // Keeps the key's expiry.
   void change(const std::string& key, Value value);
+  // Like change(), but `apply` changes the value in place, or `if_absent` if the key has none. It returns
+  // false if it has changed nothing, and so does this function. Pointers to the value become invalid.
+  bool edit(const std::string& key, Value if_absent, const std::function<bool(Value&)>& apply);
   // The key does not expire if `ttl` is nullopt.
   void set(const std::string& key, Value value, std::optional<lock::Millis> ttl);
+  // Like set(), but keeps the value. Requires a key that exists.
+  void set_expiry(const std::string& key, std::optional<lock::Millis> ttl);
   void erase(const std::string& key);
 
   // From now on, the changes so far are those of earlier commands of a pipeline. Two things must not depend
@@ -110,8 +115,8 @@ class TransactionBuffer {
   void begin_command() { earlier_changes_ = changes_; }
   // Must be called before a reply waits for the token of a key that is not committed.
   void check_own_change(const Key& key) const;
-  // Returns true if the changes are at most this large, and no key has too many events to report them all.
-  bool keeps_events_within(std::size_t bytes_max) const;
+  // Returns true if the changes are certain to fit into one transaction with all their events.
+  bool fits_with_events() const;
 
   // Adds a keyspace event to a change of the key. `event` is a string literal.
   void notify(const std::string& key, const char* event) { at(key).events.push_back(event); }
@@ -144,7 +149,7 @@ class TransactionBuffer {
   // A key's state after the commit.
   struct Known {
     std::string key;
-    Value value;
+    std::shared_ptr<const Value> value;
     lock::Revision revision;
   };
   std::vector<Known> known_after(const lock::Committed& committed) const;
@@ -158,9 +163,9 @@ class TransactionBuffer {
   // Returns the changed keys in the order of the transaction's writes.
   std::vector<const std::pair<const std::string, Key>*> changed_keys() const;
   bool is_last_key_put() const;
-  static void check_size(const Value& value);
   Key& begin_write(const std::string& key);
-  void store(Key& entry, Value value);
+  void write(const std::string& key, std::shared_ptr<const Value> value);
+  void check_memory() const;
 
   std::string database_prefix_;
   std::map<std::string, Key> keys_;

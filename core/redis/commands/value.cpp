@@ -14,30 +14,29 @@ using std::string_view_literals::operator""sv;
 constexpr auto kText = "\0text\0"sv, kHash = "\0hash\0"sv, kList = "\0list\0"sv, kSet = "\0set\0"sv,
                kSortedSet = "\0zset\0"sv;
 
-template <class Items>
-std::string encode_items(std::string_view kind, const Items& items) {
-  std::string out(kind);
-  base::Encoder encoder(out);
-  for (const auto& item : items) encoder.text(item);
-  return out;
+// Returns the beginning of the value's encoding.
+std::string_view tag_of(const Value& value) {
+  constexpr std::string_view kTags[] = {kText, kHash, kList, kSet, kSortedSet};
+  const auto* text = base::get_if<std::string>(&value);
+  return text && !text->starts_with('\0') ? std::string_view() : kTags[value.index()];
 }
 
-// Returns false if the bytes have another type or are malformed.
-template <class Take>
-bool decode_items(std::string_view kind, std::string_view bytes, const Take& take) {
-  if (!bytes.starts_with(kind)) return false;
-  base::Decoder decoder(bytes.substr(kind.size()));
-  while (decoder.ok() && !decoder.rest().empty()) take(std::string(decoder.text()));
-  return decoder.ok();
+// Returns false if the bytes have another tag, or do not consist of elements with this many texts each.
+bool is_collection(std::string_view bytes, std::string_view tag, std::size_t texts_per_element) {
+  if (!bytes.starts_with(tag)) return false;
+  base::Decoder decoder(bytes.substr(tag.size()));
+  std::size_t texts = 0;
+  for (; decoder.ok() && !decoder.rest().empty(); ++texts) decoder.text();
+  return decoder.ok() && texts % texts_per_element == 0;
 }
 
-// A score is stored as the shortest text that is read as the same number. Zero has no sign.
-std::string encode_score(double score) {
-  constexpr double kExact = 1e15;
-  if (std::trunc(score) == score && std::fabs(score) < kExact)
-    return std::to_string(static_cast<std::int64_t>(score));
-  char text[32];
-  return {text, std::to_chars(std::begin(text), std::end(text), score).ptr};
+// Returns an empty value of the type that the bytes have. A malformed collection is a string.
+Value empty_value_like(std::string_view bytes) {
+  if (is_collection(bytes, kHash, 2)) return Hash();
+  if (is_collection(bytes, kList, 1)) return List();
+  if (is_collection(bytes, kSet, 1)) return Set();
+  if (is_collection(bytes, kSortedSet, 2)) return SortedSet();
+  return std::string();
 }
 
 double decode_score(std::string_view text) {
@@ -49,45 +48,48 @@ double decode_score(std::string_view text) {
 }  // namespace
 
 std::string encode(const Value& value) {
-  return base::visit(
-      base::Overload{
-          [](const std::string& text) { return text.starts_with('\0') ? std::string(kText) + text : text; },
-          [](const Hash& hash) {
-            List items;
-            for (const auto& [field, text] : hash) items.insert(items.end(), {field, text});
-            return encode_items(kHash, items);
-          },
-          [](const List& list) { return encode_items(kList, list); },
-          [](const Set& set) { return encode_items(kSet, set); },
-          [](const SortedSet& set) {
-            List items;
-            for (const auto& [member, score] : set) items.insert(items.end(), {member, encode_score(score)});
-            return encode_items(kSortedSet, items);
-          },
-      },
-      value);
+  std::string out(tag_of(value));
+  out.reserve(encoded_size(value));
+  base::Encoder encoder(out);
+  base::visit(base::Overload{
+                  [&](const std::string& text) { out += text; },
+                  [&](const Hash& hash) {
+                    for (const auto& [field, text] : hash) {
+                      encoder.text(field);
+                      encoder.text(text);
+                    }
+                  },
+                  [&](const SortedSet& set) {
+                    for (const auto& [member, score] : set) {
+                      encoder.text(member);
+                      encoder.text(encode_score(score));
+                    }
+                  },
+                  [&](const auto& texts) {
+                    for (const auto& text : texts) encoder.text(text);
+                  },
+              },
+              value);
+  return out;
 }
 
 Value decode(std::string_view bytes) {
-  if (bytes.starts_with(kText)) return std::string(bytes.substr(kText.size()));
-  List list;
-  const auto take = [&](std::string item) { list.push_back(std::move(item)); };
-  if (decode_items(kList, bytes, take)) return list;
-  list.clear();
-  if (decode_items(kSet, bytes, take)) return Set(list.begin(), list.end());
-  list.clear();
-  if (decode_items(kHash, bytes, take) && list.size() % 2 == 0) {
-    Hash hash;
-    for (std::size_t i = 0; i < list.size(); i += 2) hash[list[i]] = list[i + 1];
-    return hash;
+  auto value = empty_value_like(bytes);
+  if (base::holds_alternative<std::string>(value))
+    return std::string(bytes.substr(bytes.starts_with(kText) ? kText.size() : 0));
+  base::Decoder decoder(bytes.substr(tag_of(value).size()));
+  while (!decoder.rest().empty()) {
+    std::string first(decoder.text());
+    base::visit(base::Overload{
+                    [](std::string&) {},
+                    [&](Hash& hash) { hash.set(std::move(first), std::string(decoder.text())); },
+                    [&](List& list) { list.push(std::move(first), false); },
+                    [&](Set& set) { set.insert(std::move(first)); },
+                    [&](SortedSet& set) { set.set(std::move(first), decode_score(decoder.text())); },
+                },
+                value);
   }
-  list.clear();
-  if (decode_items(kSortedSet, bytes, take) && list.size() % 2 == 0) {
-    SortedSet set;
-    for (std::size_t i = 0; i < list.size(); i += 2) set[list[i]] = decode_score(list[i + 1]);
-    return set;
-  }
-  return std::string(bytes);
+  return value;
 }
 
 const char* type_of(const Value& value) {
@@ -96,21 +98,15 @@ const char* type_of(const Value& value) {
 }
 
 std::size_t memory_of(const Value& value) {
-  const auto of_texts = [](const auto& collection, std::size_t node_bytes) {
-    std::size_t bytes = collection.size() * (node_bytes + sizeof(*collection.begin()));
-    for (const auto& item : collection) {
-      if constexpr (requires { item.second.size(); }) bytes += base::heap_bytes(item.second);
-      if constexpr (requires { item.first; }) {
-        bytes += base::heap_bytes(item.first);
-      } else {
-        bytes += base::heap_bytes(item);
-      }
-    }
-    return bytes;
-  };
   return base::visit(base::Overload{[](const std::string& text) { return base::heap_bytes(text); },
-                                    [&](const List& list) { return of_texts(list, 0); },
-                                    [&](const auto& tree) { return of_texts(tree, base::kMapNodeBytes); }},
+                                    [](const auto& collection) { return collection.footprint().memory; }},
+                     value);
+}
+
+std::size_t encoded_size(const Value& value) {
+  return tag_of(value).size() +
+         base::visit(base::Overload{[](const std::string& text) { return text.size(); },
+                                    [](const auto& collection) { return collection.footprint().stored; }},
                      value);
 }
 

@@ -2,20 +2,14 @@
 // writes the same value. The other types begin with a zero byte and their name.
 #pragma once
 
-#include <deque>
-#include <map>
-#include <set>
 #include <string>
 #include <string_view>
 
 #include "core/base/variant.hpp"
+#include "core/redis/commands/collections.hpp"
 
 namespace redis {
 
-using Hash = std::map<std::string, std::string>;
-using List = std::deque<std::string>;
-using Set = std::set<std::string>;
-using SortedSet = std::map<std::string, double>;  // each member with its score
 using Value = base::Variant<std::string, Hash, List, Set, SortedSet>;
 
 std::string encode(const Value& value);
@@ -24,6 +18,8 @@ Value decode(std::string_view bytes);
 const char* type_of(const Value& value);
 // Returns true for an empty collection, whose key is erased.
 bool is_empty(const Value& value);
+// Both take constant time.
 std::size_t memory_of(const Value& value);
+std::size_t encoded_size(const Value& value);
 
 }  // namespace redis

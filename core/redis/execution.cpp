@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/heap_bytes.hpp"
 #include "core/redis/key_reads.hpp"
 
 namespace redis {
@@ -134,23 +133,18 @@ void Execution::read(std::vector<std::string> keys) {
   });
 }
 
-void Execution::list(const std::string& prefix, const std::string& from) {
+void Execution::list(const std::string& prefix, const std::string& from, bool with_types) {
   if (!calls_->keep(buffer_.memory() + listing_.memory)) return end(no_memory_share());
   auto range = lock::beginning_with(prefix);
   if (!from.empty()) range.first = from;
-  calls_->begin(lock::Query(lock::GetKeys{std::move(range), 0, true}),
-                [self = shared_from_this(), prefix](const client::Finished& finished) {
+  calls_->begin(lock::Query(lock::GetKeys{std::move(range), 0, !with_types}),
+                [self = shared_from_this(), prefix, with_types](const client::Finished& finished) {
                   const auto* page = reply_as<lock::Keys>(finished);
                   if (!page) return self->end(failure_of(finished.outcome));
-                  auto& listing = self->listing_;
-                  for (const auto& view : page->keys) {
-                    listing.memory +=
-                        sizeof(std::string) + base::heap_bytes(listing.names.emplace_back(view.key));
-                    listing.newest = std::max(listing.newest, view.revision);
-                  }
-                  if (page->more) return self->list(prefix, page->keys.back().key + '\0');
+                  for (const auto& view : page->keys) self->listing_.add(view, with_types);
+                  if (page->more) return self->list(prefix, page->keys.back().key + '\0', with_types);
                   ++self->reads_;
-                  self->buffer_.load(prefix, std::exchange(listing, {}));
+                  self->buffer_.load(prefix, std::exchange(self->listing_, {}));
                   self->run();
                 });
 }
@@ -194,7 +188,7 @@ void Execution::run() {
     discard_run();
     is_restart_ = true;
     const auto& prefix = buffer_.database_prefix();
-    if (missing.is_prefix) return list(prefix + missing.key, {});
+    if (missing.is_prefix) return list(prefix + missing.key, {}, missing.needs_types);
     std::vector keys{prefix + missing.key};
     buffer_.forget(keys.front());
     for (const auto& key : missing.others) keys.push_back(prefix + key);

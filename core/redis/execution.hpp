@@ -58,8 +58,9 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void await_clock();
   void begin_attempt();
   void read(std::vector<std::string> keys);
-  // Lists the keys with this prefix, starting at `from`.
-  void list(const std::string& prefix, const std::string& from);
+  // Lists the keys with this prefix, starting at `from`. The type of a key is in its value, which is not
+  // kept.
+  void list(const std::string& prefix, const std::string& from, bool with_types);
   void read_clock();
   void run();
   void check_cpu_time();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/heap_bytes.hpp"
 #include "core/redis/commands/databases.hpp"
 
 namespace redis {
@@ -65,6 +66,14 @@ void TransactionBuffer::load(const std::string& key, const lock::KeyView* view) 
   check_memory();
 }
 
+void TransactionBuffer::Listing::add(const lock::KeyView& view, bool with_type) {
+  memory += sizeof(std::string) + base::heap_bytes(names.emplace_back(view.key));
+  newest = std::max(newest, view.revision);
+  if (!with_type) return;
+  types.push_back(type_of_encoded(view.value.view()));
+  memory += sizeof(const char*);
+}
+
 void TransactionBuffer::assume(const std::string& key, std::optional<Value> value, lock::Revision revision) {
   Key entry{value ? share(std::move(*value)) : nullptr};
   entry.revision = revision;
@@ -93,25 +102,31 @@ const TransactionBuffer::Key& TransactionBuffer::read_with_metadata(const std::s
   return entry;
 }
 
-std::vector<std::string> TransactionBuffer::keys_with_prefix(const std::string& prefix) const {
+std::vector<std::string> TransactionBuffer::keys_with_prefix(const std::string& prefix,
+                                                             const std::optional<std::string>& type) const {
   const auto full = database_prefix_ + prefix;
-  const auto listing = listings_.find(full);
-  if (listing == listings_.end()) throw Missing{prefix, true};
+  const auto found = listings_.find(full);
+  if (found == listings_.end() || (type && found->second.types.size() < found->second.names.size()))
+    throw Missing{.key = prefix, .is_prefix = true, .needs_types = type.has_value()};
   check_time();
+  const Listing& listing = found->second;
   std::vector<std::string> names;
   const auto add = [&](const std::string& name) {
     if (!database_prefix_.empty() || (!name.starts_with(kDatabasePrefix) && !channel_of(name)))
       names.push_back(name.substr(database_prefix_.size()));
   };
-  auto listed = listing->second.names.begin();
-  const auto end = listing->second.names.end();
+  const auto add_listed = [&](std::size_t at) {
+    if (!type || *type == listing.types[at]) add(listing.names[at]);
+  };
+  std::size_t listed = 0;
   for (auto key = keys_.lower_bound(full); key != keys_.end() && key->first.starts_with(full); ++key) {
-    for (; listed != end && *listed <= key->first; ++listed) {
-      if (*listed != key->first) add(*listed);
+    for (; listed < listing.names.size() && listing.names[listed] <= key->first; ++listed) {
+      if (listing.names[listed] != key->first) add_listed(listed);
     }
-    if (key->second.value) add(key->first);
+    const auto& value = key->second.value;
+    if (value && (!type || *type == type_of(*value))) add(key->first);
   }
-  std::for_each(listed, end, add);
+  for (; listed < listing.names.size(); ++listed) add_listed(listed);
   return names;
 }
 

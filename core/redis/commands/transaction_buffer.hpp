@@ -44,6 +44,7 @@ class TransactionBuffer {
     std::string key;
     bool is_prefix = false;                // the names of all keys with this prefix are needed
     std::vector<std::string> others = {};  // further keys to read with `key`
+    bool needs_types = false;              // of the keys with the prefix
   };
   struct Key {
     std::shared_ptr<const Value> value;  // null if the key is absent; saved() shares it
@@ -81,6 +82,10 @@ class TransactionBuffer {
     std::vector<std::string> names;  // complete and sorted
     lock::Revision newest;
     std::size_t memory = 0;
+    std::vector<const char*> types = {};  // of each name's value, or empty
+
+    // `view` must have its value if `with_type` is true.
+    void add(const lock::KeyView& view, bool with_type);
   };
   void load(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
   // Assumes what this client wrote last, or that the key is absent. `left` and `created` are unknown.
@@ -94,8 +99,10 @@ class TransactionBuffer {
   }
 
   const Key& read(const std::string& key);
-  // Returns sorted names that reflect the changes, without messages and keys of other databases.
-  std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
+  // Returns sorted names that reflect the changes, without messages and keys of other databases. With a
+  // `type`, it returns only the keys of that type.
+  std::vector<std::string> keys_with_prefix(const std::string& prefix,
+                                            const std::optional<std::string>& type = {}) const;
   // Like read(), but `left` and `created` are valid.
   const Key& read_with_metadata(const std::string& key);
   // Keeps the key's expiry.

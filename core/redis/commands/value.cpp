@@ -97,6 +97,10 @@ const char* type_of(const Value& value) {
   return kNames[value.index()];
 }
 
+const char* type_of_encoded(std::string_view bytes) {
+  return type_of(empty_value_like(bytes));
+}
+
 std::size_t memory_of(const Value& value) {
   return base::visit(base::Overload{[](const std::string& text) { return base::heap_bytes(text); },
                                     [](const auto& collection) { return collection.footprint().memory; }},

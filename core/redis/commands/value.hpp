@@ -16,6 +16,8 @@ std::string encode(const Value& value);
 Value decode(std::string_view bytes);
 // Returns string, hash, list, set or zset.
 const char* type_of(const Value& value);
+// Returns the type of decode(bytes) without building the value.
+const char* type_of_encoded(std::string_view bytes);
 // Returns true for an empty collection, whose key is erased.
 bool is_empty(const Value& value);
 // Both take constant time.

@@ -55,7 +55,7 @@ class MemoryKeys {
         const auto prefix = buffer.database_prefix();
         buffer.select({});
         if (missing.is_prefix) {
-          buffer.load(prefix + missing.key, listing(prefix + missing.key));
+          buffer.load(prefix + missing.key, listing(prefix + missing.key, missing.needs_types));
           continue;
         }
         load(buffer, prefix + missing.key);
@@ -75,10 +75,10 @@ class MemoryKeys {
     const auto at = all.find(key);
     buffer.load(key, at == all.end() ? nullptr : &at->second);
   }
-  TransactionBuffer::Listing listing(const std::string& prefix) const {
+  TransactionBuffer::Listing listing(const std::string& prefix, bool with_types) const {
     TransactionBuffer::Listing found;
     for (const auto& [key, view] : all) {
-      if (key.starts_with(prefix)) found.names.push_back(key);
+      if (key.starts_with(prefix)) found.add(view, with_types);
     }
     return found;
   }
@@ -93,6 +93,7 @@ class MemoryKeys {
         continue;
       }
       auto& key = all[put->key];
+      key.key = put->key;
       if (!put->keeps_end) key.left = put->ttl;
       key.value = put->value;
       key.revision = lock::Revision(++revision_);

@@ -189,6 +189,17 @@ TEST_F(RedisSession, FlushesNoKeyOfAnotherDatabase) {
   EXPECT_TRUE(has_own);
 }
 
+TEST_F(RedisSession, ScansForATypeWithOneQueryForEachPageOfKeys) {
+  send({"SCAN", "0", "TYPE", "list"});
+  for (const std::string page : {"a", "b"}) {
+    lock::Keys keys{.keys = std::vector<lock::KeyView>(500), .more = page == "a"};
+    for (std::size_t i = 0; i < keys.keys.size(); ++i) keys.keys[i].key = page + std::to_string(100 + i);
+    keys.keys.front().value = base::Bytes(encode(List{"x"}));
+    EXPECT_FALSE(own->reply<lock::GetKeys>(keys).without_values);
+  }
+  EXPECT_THAT(received(), ElementsAre("*2 $1 0 *2 $4 a100 $4 b100 "));
+}
+
 TEST_F(RedisSession, ReportsAWriteWithoutAReplyAsUnknown) {
   send({"INCR", "a"});
   own->reply<lock::GetKeys>(lock::Keys{});

@@ -19,6 +19,11 @@ using ::redis::kCommandBytesMax;
 constexpr std::size_t kBacklogWithoutRights = 4u << 10;
 // The server disconnects a subscriber that leaves this much unread.
 constexpr std::size_t kUnsentBytesMax = 8u << 20;
+// Many libraries send a whole pipeline before they read. The server keeps this much of it while the commands
+// wait for the client to read, but only while that leaves as much again for the account's other connections.
+constexpr std::size_t kReadAheadBytesMax = 64u << 20;
+// Beyond that, a client that reads nothing for this long probably waits to finish sending.
+constexpr std::chrono::seconds kDeadlockTimeout{3};
 constexpr std::chrono::seconds kHandshakeTimeout{10};
 constexpr std::chrono::seconds kWriteTimeout{30};
 
@@ -34,7 +39,8 @@ Connection::Connection(Socket socket, Protection protection, Backend& backend, b
     : PortConnection(std::move(socket), std::move(protection), {kHandshakeTimeout, kWriteTimeout}),
       backend_(backend),
       allows_plain_(allows_plain),
-      reader_(kCommandBytesMax) {}
+      reader_(kCommandBytesMax),
+      deadlock_check_(writable_stream().executor()) {}
 
 void Connection::start(Gate& gate, const Closed& closed) {
   // These fail only if the client has disconnected, which the first read reports.
@@ -114,15 +120,16 @@ Connection::PeerState Connection::peer_state() {
   tcp_info info{};
   socklen_t size = sizeof(info);
   if (::getsockopt(writable_stream().native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
-  return {info.tcpi_state != TCP_ESTABLISHED, std::chrono::milliseconds(info.tcpi_last_data_recv)};
+  return {info.tcpi_state != TCP_ESTABLISHED, std::chrono::milliseconds(info.tcpi_last_data_recv),
+          std::chrono::milliseconds(info.tcpi_last_data_sent)};
 }
 
 // A client that gives up on a paused server, or on a slow command, leaves its further commands behind.
 bool Connection::is_input_outdated() {
   const auto now = std::chrono::steady_clock::now();
   if (now - std::exchange(last_start_, now) < ::redis::kHangUpGrace) return false;
-  const auto [has_hung_up, silence] = peer_state();
-  return has_hung_up && silence >= ::redis::kHangUpGrace;
+  const auto peer = peer_state();
+  return peer.has_hung_up && peer.silence >= ::redis::kHangUpGrace;
 }
 
 void Connection::disconnect() {
@@ -133,13 +140,36 @@ void Connection::disconnect() {
   dispatch();
 }
 
+bool Connection::awaits_reading() const {
+  return unsent() >= (has_rights() ? kUnsentBytesMax : kBacklogWithoutRights);
+}
+
 // Reading continues during a command, so that a disconnect is noticed.
 bool Connection::wants_input() const {
-  const bool is_ahead = (has_command_ || unsent() > 0) && reader_.unread() > kBacklogWithoutRights;
-  return !is_input_closed_ && reader_.unread() <= kCommandBytesMax && (!is_ahead || has_rights());
+  if (is_input_closed_) return false;
+  const auto unread = reader_.unread();
+  if (!has_rights() && (has_command_ || unsent() > 0)) return unread <= kBacklogWithoutRights;
+  if (unread <= kCommandBytesMax) return true;
+  return awaits_reading() && unread < kReadAheadBytesMax && pass().memory()->has_room(kReadAheadBytesMax);
+}
+
+void Connection::watch_for_deadlock() {
+  const auto is_full = [this] {
+    return is_open() && has_rights() && awaits_reading() && !is_input_closed_ && !wants_input();
+  };
+  if (is_watching_for_deadlock_ || !is_full()) return;
+  is_watching_for_deadlock_ = true;
+  deadlock_check_.start(kDeadlockTimeout, [this, is_full] {
+    is_watching_for_deadlock_ = false;
+    if (!is_full() || peer_state().stall < kDeadlockTimeout) return watch_for_deadlock();
+    close("pipeline too large: the client has sent " + std::to_string(reader_.unread() >> 20) +
+          " MiB of further commands, and is not reading its replies");
+  });
 }
 
 void Connection::on_input(std::string_view bytes) {
+  // A client that is still sending its pipeline is not expected to read.
+  if (has_rights()) restart_write_timeout();
   reader_.feed(bytes);
   dispatch();
 }
@@ -153,12 +183,10 @@ void Connection::on_end_of_input(const std::string& why) {
 }
 
 void Connection::dispatch() {
-  // No command starts while the client leaves too many replies unread.
-  if (is_open() && !has_command_ && !closes_after_flush_ &&
-      unsent() < (has_rights() ? kUnsentBytesMax : kBacklogWithoutRights))
-    take_command();
+  if (is_open() && !has_command_ && !closes_after_flush_ && !awaits_reading()) take_command();
   if (closes_after_flush_ && !has_command_ && unsent() == 0) return end("last reply sent");
   if (reserve_input(reader_.buffered() + pipeline_.bytes()) && !closes_after_flush_) read();
+  watch_for_deadlock();
 }
 
 void Connection::fill_pipeline() {

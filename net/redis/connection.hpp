@@ -29,6 +29,7 @@ class Connection : public PortConnection {
   struct PeerState {
     bool has_hung_up = false;
     std::chrono::milliseconds silence{0};  // since its last data arrived
+    std::chrono::milliseconds stall{0};    // since it last accepted data
   };
 
   void on_ready() override;
@@ -42,6 +43,10 @@ class Connection : public PortConnection {
   Session::Context session_context();
   PeerState peer_state();
   bool is_input_outdated();
+  // Returns true if no command starts until the client reads some of its replies.
+  bool awaits_reading() const;
+  // Closes the connection soon if the client can neither send more nor reads.
+  void watch_for_deadlock();
   // Ends the session, and closes the connection when its output has been sent.
   void disconnect();
   // Gives the next command its turn, or closes the connection if none will come.
@@ -58,12 +63,14 @@ class Connection : public PortConnection {
   std::optional<std::string> malformed_;  // what is wrong with the input after the pipeline
   std::shared_ptr<Session> session_;
   Reservation session_memory_;
+  Timer deadlock_check_;
   ::redis::ServerAddress local_;
   std::string remote_;                                // address and port
   std::chrono::steady_clock::time_point last_start_;  // of a command
   bool has_command_ = false;                          // a command waits for its turn, or has not finished
   bool is_starting_ = false;                          // Session::handle() has not returned
   bool is_urgent_ = false;                            // The last command may renew or release a lock.
+  bool is_watching_for_deadlock_ = false;
   bool closes_after_flush_ = false;
   bool is_input_closed_ = false;
 };

@@ -85,12 +85,17 @@ void PortConnection::write(std::string_view bytes) {
   if (!try_write(bytes)) close(kNoMemoryShare);
 }
 
+void PortConnection::restart_write_timeout() {
+  if (unsent() > 0)
+    deadline_.start(config_.write_timeout, [this] { close("timed out writing to the client"); });
+}
+
 void PortConnection::flush() {
   const auto bytes = output_.begin_write();
   if (bytes.empty()) return;
   const auto sent = config_.writes_at_once ? stream_.write_at_once(bytes) : 0;
   if (sent == bytes.size()) return finish_write({});
-  deadline_.start(config_.write_timeout, [this] { close("timed out writing to the client"); });
+  restart_write_timeout();
   stream_.write(boost::asio::buffer(bytes) + sent,
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->deadline_.cancel();

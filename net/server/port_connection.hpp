@@ -30,6 +30,7 @@ class PortConnection : public std::enable_shared_from_this<PortConnection> {
   const Stream& stream() const { return stream_; }
   // Requires an open connection.
   Gate::Pass& pass() { return *pass_; }
+  const Gate::Pass& pass() const { return *pass_; }
 
  protected:
   struct Config {
@@ -49,6 +50,8 @@ class PortConnection : public std::enable_shared_from_this<PortConnection> {
   [[nodiscard]] bool try_write(std::string_view bytes);
   // Closes the connection if the client's account has no room.
   void write(std::string_view bytes);
+  // Starts the time of the write in progress again, if there is one.
+  void restart_write_timeout();
   bool has_rights() const { return pass_->has_rights(); }
   std::size_t unsent() const { return output_.size(); }
   // Closes a connection that the client has ended, or asked to end.

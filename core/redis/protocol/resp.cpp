@@ -17,6 +17,7 @@ namespace redis {
 namespace {
 
 constexpr std::size_t kIdleInputBytesMax = 4u << 10;
+constexpr std::size_t kChunkBytes = 64u << 10;
 
 void line_of(char kind, std::string_view text, std::string& out) {
   out += kind;
@@ -208,8 +209,20 @@ void write(const Reply& reply, int protocol, std::string& out) {
 }
 
 void CommandReader::feed(std::string_view bytes) {
+  if (backlog_.empty() && !has_enough()) return append(bytes);
+  backlog_bytes_ += bytes.size();
+  while (!bytes.empty()) {
+    if (backlog_.empty() || backlog_.back().size() == kChunkBytes)
+      backlog_.emplace_back().reserve(kChunkBytes);
+    const auto part = bytes.substr(0, kChunkBytes - backlog_.back().size());
+    backlog_.back() += part;
+    bytes.remove_prefix(part.size());
+  }
+}
+
+void CommandReader::append(std::string_view bytes) {
   // Moves no more bytes than it frees.
-  if (taken_ >= unread()) {
+  if (taken_ >= input_.size() - taken_) {
     input_.erase(0, taken_);
     parsed_ -= std::exchange(taken_, 0);
   }
@@ -217,7 +230,8 @@ void CommandReader::feed(std::string_view bytes) {
 }
 
 std::size_t CommandReader::buffered() const {
-  return base::heap_bytes(input_) + arguments_.capacity() * sizeof(std::string) + argument_memory_;
+  return base::heap_bytes(input_) + backlog_.size() * kChunkBytes +
+         arguments_.capacity() * sizeof(std::string) + argument_memory_;
 }
 
 std::optional<std::string_view> CommandReader::take_line() {
@@ -230,7 +244,7 @@ std::optional<std::string_view> CommandReader::take_line() {
 }
 
 CommandReader::Next CommandReader::incomplete() const {
-  if (unread() > bytes_max_) return too_long(bytes_max_);
+  if (has_enough()) return too_long(bytes_max_);
   return Incomplete{};
 }
 
@@ -266,6 +280,10 @@ std::optional<CommandReader::Next> CommandReader::take_argument() {
 }
 
 CommandReader::Next CommandReader::next() {
+  for (; !backlog_.empty() && !has_enough(); backlog_.pop_front()) {
+    append(backlog_.front());
+    backlog_bytes_ -= backlog_.front().size();
+  }
   if (arguments_missing_ == 0) {
     // Such a client sends no line end, so it would wait for a reply until its timeout.
     if (is_native_frame(std::string_view(input_).substr(parsed_)))

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -135,13 +136,16 @@ class CommandReader {
   void feed(std::string_view bytes);
   // Nothing can be read after Malformed. An empty line is a command without arguments.
   base::Variant<Arguments, Incomplete, Malformed> next();
-  std::size_t unread() const { return input_.size() - taken_; }
+  std::size_t unread() const { return input_.size() - taken_ + backlog_bytes_; }
   // Returns the memory of the input, and of the arguments that have been copied out of an incomplete command.
   std::size_t buffered() const;
 
  private:
   using Next = base::Variant<Arguments, Incomplete, Malformed>;
 
+  // Returns true if input_ has more than the longest command.
+  bool has_enough() const { return input_.size() - taken_ > bytes_max_; }
+  void append(std::string_view bytes);
   // Consumes a line and returns it without its end. Returns nullopt if the end has not arrived.
   std::optional<std::string_view> take_line();
   // Reads the next argument into `arguments_`. Returns nullopt if it did, and otherwise the result of next().
@@ -160,6 +164,9 @@ class CommandReader {
   std::size_t argument_memory_ = 0;  // what the strings of arguments_ have allocated
   std::size_t arguments_missing_ = 0;
   std::optional<std::size_t> argument_bytes_;  // of the next argument, once its length has arrived
+  // What follows input_. It is kept in chunks, so that a long pipeline is not copied as it grows.
+  std::list<std::string> backlog_;
+  std::size_t backlog_bytes_ = 0;
 };
 
 }  // namespace redis

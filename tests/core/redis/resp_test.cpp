@@ -8,6 +8,25 @@
 namespace redis {
 namespace {
 
+TEST(Resp, KeepsALongPipelineInLittleMoreMemoryThanItsBytes) {
+  constexpr int kCommands = 20'000;
+  const auto command = [](int number) {
+    return Arguments{"ECHO", std::to_string(number) + std::string(99, 'x')};
+  };
+  CommandReader reader(1'000);
+  std::size_t fed = 0;
+  for (int i = 0; i < kCommands; ++i) {
+    const auto line = "ECHO " + command(i)[1] + "\r\n";
+    reader.feed(line);
+    fed += line.size();
+    ASSERT_LE(reader.buffered(), fed + (70u << 10));
+  }
+  EXPECT_EQ(reader.unread(), fed);
+  for (int i = 0; i < kCommands; ++i) ASSERT_EQ(base::get<Arguments>(reader.next()), command(i));
+  EXPECT_TRUE(base::holds_alternative<CommandReader::Incomplete>(reader.next()));
+  EXPECT_EQ(reader.unread(), 0u);
+}
+
 TEST(Resp, FindsCommandsHoweverTheyArrive) {
   const std::string bytes = "*2\r\n$4\r\nECHO\r\n$3\r\na\r\n\r\nGET \"a\\n b\" 'c'\r\n";
   CommandReader reader(1'000);

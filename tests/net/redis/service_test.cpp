@@ -519,6 +519,37 @@ TEST(RedisPipeline, SharesCommitsAmongCommandsAndScripts) {
   EXPECT_LT(commit() - before, 200);
 }
 
+// Sends this many commands of 100 kB, each with a reply of that size, and reads nothing.
+void send_echoes(Client& client, int count) {
+  for (int i = 0; i < count; ++i) client.send("ECHO " + std::string(100'000, 'x'));
+}
+
+TEST(RedisPipeline, CompletesForAClientThatSendsAllOfItBeforeItReads) {
+  const Servers servers;
+  Client client(servers.redis_port());
+  send_echoes(client, 650);
+  client.send("SET last 1");
+  for (int i = 0; i < 650; ++i) ASSERT_EQ(client.next().size(), 100'000u) << i;
+  EXPECT_EQ(client.next(), "+OK");
+}
+
+TEST(RedisPipeline, IsRefusedBeyondTheInputThatTheServerKeeps) {
+  Servers servers;
+  Client client(servers.redis_port());
+  send_echoes(client, 1'300);
+  client.send("SET last 1");
+  EXPECT_TRUE(servers.program().says("pipeline too large: the client has sent 64 MiB"));
+  EXPECT_EQ(Client(servers.redis_port()).call("EXISTS last"), ":0");
+}
+
+TEST(RedisPipeline, LeavesMemoryForTheOtherConnectionsOfItsAccount) {
+  Servers servers;
+  std::deque<Client> clients;
+  for (int i = 0; i < 4; ++i) send_echoes(clients.emplace_back(servers.redis_port()), 650);
+  EXPECT_TRUE(servers.program().says("pipeline too large"));
+  EXPECT_EQ(Client(servers.redis_port()).call("SET large " + std::string(400'000, 'x')), "+OK");
+}
+
 TEST(RedisPipeline, GivesEachCommandItsOwnResult) {
   Client client(three().redis_port(0));
   const auto too_long = "SET " + std::string(2'000, 'k') + " 1";

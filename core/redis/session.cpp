@@ -175,15 +175,34 @@ void Session::authenticate(const std::string& key, std::function<void()> then) {
   context_.authorize(identity.value(), key.empty() ? lock::Need::nothing : lock::Need::identity, on_decided);
 }
 
-void Session::open_driver() {
-  constexpr std::size_t kShownNameBytes = 160;  // A description has at most 256 bytes.
+client::Config Session::driver_config() const {
   client::Config config;
   config.endpoints = {"this server"};
   config.session_ttl = kSessionTtl;
+  config.seed = context_.shared.loop.random_seed();
+  return config;
+}
+
+client::Driver& Session::open_watch_driver() {
+  watch_driver_ = context_.open_driver(driver_config(), identity_);
+  return *watch_driver_;
+}
+
+// The driver cannot be destroyed inside one of its own callbacks.
+void Session::close_watch_driver() {
+  if (!watch_driver_) return;
+  closing_drivers_.push_back(std::move(watch_driver_));
+  context_.shared.loop.post([weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->closing_drivers_.clear();
+  });
+}
+
+void Session::open_driver() {
+  constexpr std::size_t kShownNameBytes = 160;  // A description has at most 256 bytes.
+  auto config = driver_config();
   driver_name_ = options_.name;
   config.who = (driver_name_.empty() ? "" : driver_name_.substr(0, kShownNameBytes) + " at ") +
                context_.remote + " by Redis";
-  config.seed = context_.shared.loop.random_seed();
   cache_ = {};
   driver_ = context_.open_driver(std::move(config), identity_);
 }
@@ -191,8 +210,12 @@ void Session::open_driver() {
 std::shared_ptr<CommandCalls> Session::start_calls() {
   // The name is displayed with the client's holds, unless its cluster session was opened earlier.
   if (driver_name_ != options_.name && !driver_->session() && !blocked_) open_driver();
+  return start_calls(*driver_);
+}
+
+std::shared_ptr<CommandCalls> Session::start_calls(client::Driver& driver) {
   calls_ = std::make_shared<CommandCalls>(
-      context_.shared.loop, *driver_,
+      context_.shared.loop, driver,
       [this] {
         has_hung_up_ = has_hung_up_ || !context_.is_connected();
         return !has_hung_up_;
@@ -248,6 +271,7 @@ void Session::stop_command() {
   blocked_.reset();
   peer_request_.reset();
   subscriptions_.clear();
+  close_watch_driver();
 }
 
 void Session::end() {
@@ -270,6 +294,7 @@ void Session::abandon() {
   stop_command();
   lua_timer_.reset();
   driver_.reset();
+  closing_drivers_.clear();
   context_.shared.closing.erase(shared_from_this());
 }
 
@@ -306,6 +331,7 @@ void Session::finish_command() {
   reserve();
   if (interpreter_.memory() > 0) release_lua_state_later();
   if (calls_) std::exchange(calls_, {})->abandon();
+  close_watch_driver();
   if (options_.replies_to_skip > 0) --options_.replies_to_skip;
   if (const auto done = std::exchange(done_, {})) done();
 }
@@ -553,7 +579,7 @@ void Session::block(const Arguments& args, std::chrono::milliseconds timeout, co
     });
   };
   blocked_ = std::make_shared<BlockedCommand>(
-      context_.shared.loop, *driver_, context_.shared.blocked_queues,
+      context_.shared.loop, open_watch_driver(), context_.shared.blocked_queues,
       timeout.count() == 0 ? std::nullopt : std::optional(timeout),
       BlockedCommand::Callbacks{retry, [unblock, on_timeout] { unblock(on_timeout); },
                                 [unblock](const client::Outcome& outcome) { unblock(failure_of(outcome)); }});
@@ -661,9 +687,9 @@ void Session::watch(const Arguments& args) {
 }
 
 void Session::subscribe(const Arguments& args) {
-  subscriptions_.subscribe(args, start_calls(), [this](const std::optional<Reply>& failure) {
-    failure ? respond(*failure) : finish_command();
-  });
+  subscriptions_.subscribe(
+      args, start_calls(open_watch_driver()),
+      [this](const std::optional<Reply>& failure) { failure ? respond(*failure) : finish_command(); });
 }
 
 void Session::unsubscribe(const Arguments& args) {

@@ -112,9 +112,15 @@ class Session : public std::enable_shared_from_this<Session> {
   // Switches to the access key, which may be empty, and calls `then`. On failure it responds instead, and the
   // identity stays as it was.
   void authenticate(const std::string& key, std::function<void()> then);
+  client::Config driver_config() const;
   void open_driver();
+  // A server keeps a watch until its connection closes, so a command that watches has a connection of its
+  // own.
+  client::Driver& open_watch_driver();
+  void close_watch_driver();
   // Starts the deadline of the current command.
   std::shared_ptr<CommandCalls> start_calls();
+  std::shared_ptr<CommandCalls> start_calls(client::Driver& driver);
   void stop_command();
   std::size_t transaction_bytes() const;
 
@@ -146,6 +152,8 @@ class Session : public std::enable_shared_from_this<Session> {
   std::unique_ptr<client::Timer> lua_timer_;
   bool is_lua_timer_running_ = false;
   std::unique_ptr<client::Driver> driver_;
+  std::unique_ptr<client::Driver> watch_driver_;  // of the current command
+  std::vector<std::unique_ptr<client::Driver>> closing_drivers_;
   std::string driver_name_;  // the client's name when the driver was opened
   std::shared_ptr<CommandCalls> calls_;
   Subscriptions subscriptions_;

@@ -39,8 +39,8 @@ class RedisSession : public testing::Test {
     const bool is_first = feed == nullptr;
     send(args);
     if (is_first) from_feed(lock::Reset{1, {}});
-    own->find<lock::Watch>()->handlers.noticed(lock::Reset{index, {}});
-    own->finish<lock::Watch>(client::TimedOut{});
+    watcher->find<lock::Watch>()->handlers.noticed(lock::Reset{index, {}});
+    watcher->finish<lock::Watch>(client::TimedOut{});
     EXPECT_EQ(received().size(), 1u);
   }
   void from_feed(const lock::Reply& reply) { feed->find<lock::Watch>()->handlers.noticed(reply); }
@@ -53,7 +53,7 @@ class RedisSession : public testing::Test {
 
   holder::FakeLoop loop;
   ProcessCpuClock cpu_clock;
-  FakeDriver *own = nullptr, *feed = nullptr;
+  FakeDriver *own = nullptr, *watcher = nullptr, *feed = nullptr;
   std::vector<std::string> output;
   std::string hidden;  // the names that the client may not see
   bool is_connected = true, was_disconnected = false, has_account = true;
@@ -63,7 +63,8 @@ class RedisSession : public testing::Test {
       .remote = "client",
       .server = {"host", "1"},
       .identify = [](const std::string&) { return lock::Identity{}; },
-      .open_driver = [this](const client::Config&, const lock::Identity&) { return open(own); },
+      .open_driver = [this](const client::Config& config,
+                            const lock::Identity&) { return open(config.who.empty() ? watcher : own); },
       .send =
           [this](const Reply& reply, int protocol) {
             auto& text = output.emplace_back();
@@ -236,7 +237,7 @@ TEST_F(RedisSession, WatchesOnlyThePrefixOfAPatternIfTheClientMayNotSeeAllChanne
   hidden = "kv:__message__/*";
   send({"PSUBSCRIBE", "red/job-*"});
   from_feed(lock::Reset{1, {}});
-  EXPECT_EQ(own->reply<lock::Watch>(lock::Reset{10, {}}).name, "kv:__message__/red/");
+  EXPECT_EQ(watcher->reply<lock::Watch>(lock::Reset{10, {}}).name, "kv:__message__/red/");
   received();
   write(11, "__message__/red/job-1/0");
   EXPECT_THAT(received(), ElementsAre(HasSubstr("pmessage")));
@@ -277,7 +278,7 @@ TEST_F(RedisSession, CountsASubscriptionOnlyOnceItIsPermitted) {
   send({"SUBSCRIBE", "lock"});
   EXPECT_EQ(shared.subscribers.of("lock"), 0);
   from_feed(lock::Reset{1, {}});
-  own->reply<lock::Watch>(lock::Reset{10, {}});
+  watcher->reply<lock::Watch>(lock::Reset{10, {}});
   EXPECT_EQ(shared.subscribers.of("lock"), 1);
 }
 

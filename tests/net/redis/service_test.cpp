@@ -362,6 +362,26 @@ TEST(RedisService, WakesAWaiterBehindOneThatWaitsForSomethingElse) {
   }
 }
 
+std::uint64_t metric_of(const Servers& servers, const std::string& name) {
+  const auto text = servers.call("GET", "/metrics").body;
+  const auto line = text.find("\nlockd_" + name);
+  return std::stoull(text.substr(text.find(' ', line)));
+}
+
+TEST(RedisService, KeepsNoWatchOfACommandThatHasEnded) {
+  const Servers servers;
+  Client client(servers.redis_port()), subscriber(servers.redis_port());
+  constexpr std::uint64_t kCommands = 40;
+  for (std::uint64_t i = 0; i < kCommands; ++i) {
+    ASSERT_EQ(client.call("BLPOP queue 0.01"), "*-1");
+    ASSERT_EQ(subscriber.call("SUBSCRIBE c" + std::to_string(i)), "*3");
+    for (int part = 0; part < 3; ++part) subscriber.next();
+  }
+  EXPECT_EQ(client.call("SET later 1"), "+OK");
+  // The server's own feed is one, and the last commands' may not be closed yet.
+  EXPECT_LE(metric_of(servers, "watches"), 3u);
+}
+
 TEST(RedisService, WritesForAClientWithALongName) {
   Client client(three().redis_port(0));
   EXPECT_EQ(client.call("CLIENT SETNAME " + std::string(300, 'n')), "+OK");

@@ -56,8 +56,11 @@ void LockModel::learn_writes() {
 }
 
 bool LockModel::rules_out(const State& before, const State& after, std::uint32_t item) const {
+  const Operation& operation = *items_[item].operation;
+  const auto* granted = items_[item].indirect ? nullptr : outcome<Granted>(operation);
+  if (granted && after[0] != before[0]) return granted->entries() == 1 && granted->token <= after[0];
   if (after[2] == before[2]) return false;
-  const auto revision = revision_in_reply(*items_[item].operation);
+  const auto revision = revision_in_reply(operation);
   return revision != 0 && revision < after[2];
 }
 

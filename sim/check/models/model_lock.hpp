@@ -37,7 +37,7 @@ class LockModel {
   void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
   // Returns the state for a reader.
   std::string describe(const State& state) const;
-  // Returns whether the item needs an earlier revision than that of `after`.
+  // Returns whether the item needs an earlier token or revision than that of `after`.
   bool rules_out(const State& before, const State& after, std::uint32_t item) const;
 
   std::span<const Traits> traits() const { return traits_; }

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/check/linearizability.hpp"
+#include "tests/sim/check/story.hpp"
 
 namespace check {
 namespace {
@@ -104,6 +105,16 @@ TEST(Budget, GivesTheSameVerdictForAnyOrderOfKeys) {
   ASSERT_TRUE(base::holds_alternative<NotLinearizable>(verdict));
   EXPECT_EQ(base::get<NotLinearizable>(verdict).key, "b");
   EXPECT_EQ(checked, (std::vector<std::size_t>{2, 1}));
+}
+
+// The first reply has the last token, so every other grant must be placed before it.
+TEST(Budget, SufficesForManyConcurrentGrantsOfASemaphore) {
+  constexpr std::int64_t kSlots = 100;
+  Story story;
+  for (std::int64_t token = 1; token <= kSlots; ++token) {
+    story.at(0, 1'000 - token, Acquire{true, {}, Mode::counted, kSlots}, Granted(static_cast<Token>(token)));
+  }
+  EXPECT_TRUE(base::holds_alternative<Linearizable>(check(story.history(), Model::lock, {2 * kSlots})));
 }
 
 }  // namespace

@@ -129,14 +129,11 @@ void Raft::become_leader(Instant now) {
   sync_peers(now);
   // Entries of earlier terms are committed only along with one of this term (Raft §5.4.2, §8). The log's very
   // first says who the members are: whoever joins later learns it from there.
-  const auto cannot_move = [](const Member& one) { return !one.address.empty() && one.incarnation == 0; };
-  const bool lacks_incarnations =
-      configuration().level > base::kLevelFirst && std::ranges::any_of(configuration().members, cannot_move);
-  if (configuration().level < config_.level_min || lacks_incarnations) {
+  if (configuration().level < config_.level_min) {
     // The members stay the same, so this is safe even while a change is in progress. Every command of the
     // term follows this entry, and every read waits for it.
     auto raised = configuration();
-    raised.level = std::max(raised.level, config_.level_min);
+    raised.level = config_.level_min;
     propose_configuration(now, std::move(raised));
   } else if (log_.last_index()) {
     propose(now, Noop{});

@@ -18,6 +18,14 @@ Obstacle passing(Obstacle obstacle) {
   return obstacle;
 }
 
+// A cluster that is founded above the first level has had no change that drew them. A member needs one only to
+// prove to another that its address has changed.
+bool lacks_incarnations(const Configuration& configuration) {
+  const auto lacks_one = [](const Member& one) { return !one.address.empty() && one.incarnation == 0; };
+  return configuration.level > base::kLevelFirst && configuration.members.size() > 1 &&
+         std::ranges::any_of(configuration.members, lacks_one);
+}
+
 }  // namespace
 
 void Raft::sync_peers(Instant now) {
@@ -144,6 +152,8 @@ void Raft::follow_change(Instant now) {
     return;
   }
   part_with_leavers(now);
+  if (takes_proposals() && lacks_incarnations(configuration()))
+    return propose_configuration(now, configuration());
   if (configuration().is_voter(config_.self)) return promote_learners(now);
   // Removed, and known to be: the others need not wait out a time-out (Ongaro §4.2.2).
   if (const NodeId next = successor(now)) send(next, TimeoutNow{hard_.term, log_time()});

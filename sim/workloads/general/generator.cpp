@@ -254,9 +254,12 @@ void Generator::fill(lock::Leave& request) {
   acquire = exists ? grant->sequence : lock::Sequence(kNeverIssued);
   has_failed = acquire.value % 2 == 1;
   warning = error_output = remark_for(acquire.value);
-  if (exists && percent(grant->is_run ? 50 : 5))
+  if (exists && percent(grant->is_run ? 50 : 5)) {
     stop = lock::RunStop{static_cast<lock::StopReason>(random_.between(1, 3)), draw_code(),
                          draw_text(lock::kErrorOutputBytes + 1)};
+    // A history has no reason of a stop, so it explains an overlong run only by its maximum hold time.
+    if (stop->reason == lock::StopReason::overlong && !grant->has_max_hold) stop.reset();
+  }
   name = exists ? pick_from(grant->names, random_) : draw_name(Use::any);
 }
 

@@ -47,7 +47,7 @@ void Memory::on_operation(const lock::Operation& operation, const client::Finish
     for (const auto& name : names) see_token(name, granted->token);
     const auto entry = granted->existing.value_or(lock::DetachedEntry{sender, finished.sequence});
     grants.push_back({names, granted->token, entry.session, entry.acquire, finished.holds_until.has_value(),
-                      granted->attempt > 0});
+                      granted->attempt > 0, granted->ends_by.has_value()});
   }
   if (const auto* set = base::get_if<lock::StatusSet>(reply))
     remember(revisions[lock::name_in(operation)], set->revision);

@@ -19,6 +19,7 @@ struct OwnGrant {
   lock::Sequence sequence;
   bool is_detached = false;
   bool is_run = false;
+  bool has_max_hold = false;
   std::optional<Time> due = {};  // when the client ends it
 };
 

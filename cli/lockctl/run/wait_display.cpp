@@ -33,12 +33,24 @@ class BlockerDisplay : public holder::WaitDisplay {
 
   void on_status(const lock::NameView& view) override {
     if (!view.holders.empty()) hint_if_held_by_script(view.holders.front().token);
-    // A listing is large and a pool can have many waiters, so only those that are being watched list it
-    // often.
+    // A pool can have many waiters, so only those that are being watched query it often.
     ++updates_;
     if (!options_.is_for_members() ||
         !(progress_.is_urgent() || std::has_single_bit(updates_) || updates_ % 16 == 0))
       return show(view);
+    // A listing is large. It is needed only to explain why a free member is not granted.
+    cluster_.driver().begin(lock::Query(lock::GetStatus{global_.full_name(options_.name)}), 2s,
+                            lifeline_.guard([this, view](const client::Finished& finished) {
+                              const auto* pool = holder::reply_as<lock::NameView>(finished.outcome);
+                              if (pool && pool->pool && pool->pool->drained > 0)
+                                return show_with_drained(view);
+                              if (pool) drained_.clear();
+                              show(view);
+                            }));
+  }
+
+ private:
+  void show_with_drained(const lock::NameView& view) {
     cluster_.driver().begin(members_query(global_, options_), 2s,
                             lifeline_.guard([this, view](const client::Finished& finished) {
                               if (const auto* members = holder::reply_as<lock::Listing>(finished.outcome))
@@ -46,8 +58,6 @@ class BlockerDisplay : public holder::WaitDisplay {
                               show(view);
                             }));
   }
-
- private:
   void hint_if_held_by_script(lock::Token token) {
     if (token == hinted_) return;
     if (runs_under_plain_hold(token)) {

@@ -112,6 +112,18 @@ TEST_F(PoolVerb, DrainingDoesNotWaitForTheCallersOwnHold) {
   out("lockctl run --pool rigs -- lockctl pool drain rigs a --reason self-test -w 5s");
 }
 
+// The names alone take 40,000 bytes. Each reply with the metrics is counted too.
+TEST_F(PoolVerb, AWaiterListsNoMembersUnlessOneIsDrained) {
+  out("lockctl pool add rigs $(seq -f %0200g 200) && lockctl pool add rigs a --label x && lockctl acquire a");
+  const auto sent = [&] {
+    return std::stoll(out("lockctl metrics | sed -n 's/^lockd_client_sent_bytes_total //p'"));
+  };
+  const auto first = sent(), second = sent();
+  auto waiter = start("exec lockctl -v run --pool rigs --label x -- true");
+  ASSERT_TRUE(says(waiter, "waiting for a member of pool rigs: a is held")) << waiter.err();
+  EXPECT_LT(sent() - second, second - first + 20'000);
+}
+
 TEST_F(PoolVerb, AWaiterIsToldWhyMembersAreDrainedAndGetsANewOne) {
   out("lockctl pool add rigs c d && lockctl pool drain rigs b,c,d --reason moving && lockctl acquire a");
   EXPECT_THAT(shell("lockctl run -n --pool rigs -- true").err,

@@ -120,7 +120,7 @@ TEST_F(PoolVerb, AWaiterListsNoMembersUnlessOneIsDrained) {
   };
   const auto first = sent(), second = sent();
   auto waiter = start("exec lockctl -v run --pool rigs --label x -- true");
-  ASSERT_TRUE(says(waiter, "waiting for a member of pool rigs: a is held")) << waiter.err();
+  ASSERT_TRUE(says(waiter, "pool rigs with x: a is held")) << waiter.err();
   EXPECT_LT(sent() - second, second - first + 20'000);
 }
 

@@ -186,7 +186,7 @@ TEST_F(CertificateRoles, FoundersWithAnAdministratorCanAllMoveAtOnce) {
   const auto are_all_recorded = [&] {
     members = as("alice", {"members", "--endpoints", list}).out;
     return std::ranges::all_of(std::array{1, 2, 3}, [&](int server) {
-      return testing::Value(members, testing::ContainsRegex(at(server) + " +voter"));
+      return testing::Value(members, testing::ContainsRegex(at(server) + " +(voter|leader)"));
     });
   };
   EXPECT_TRUE(world::eventually(are_all_recorded, std::chrono::seconds(60))) << members;

@@ -51,8 +51,8 @@ struct RanksBefore {
 
 // Moves the other elements over the first `most` that equal `item`, and returns the range that is left over.
 template <class Iterator>
-std::pair<Iterator, Iterator> squeeze_out(Iterator first, Iterator last, const std::string& item,
-                                          std::size_t most) {
+std::pair<Iterator, Iterator> squeeze_out(const Iterator& first, const Iterator& last,
+                                          const std::string& item, std::size_t most) {
   auto end = first;
   for (; end != last && most > 0; ++end) most -= *end == item ? 1 : 0;
   return {std::remove(first, end, item), end};

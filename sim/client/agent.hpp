@@ -186,7 +186,7 @@ class Agent {
   ServerLinks links_;
   RawRequests raw_{machine_};
   StoreRequests store_{machine_};
-  EventLoop loop_{machine_.world.queue, machine_.clock, machine_.random,
+  EventLoop loop_{machine_.clock, machine_.random,
                   [this](Time at) { machine_.schedule(at, EventKind::client_alarm); }};
   Drivers drivers_{*this, machine_, loop_};
   std::uint64_t protocols_started_ = 0;

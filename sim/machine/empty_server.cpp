@@ -12,10 +12,7 @@ constexpr std::uint32_t kEmptyServerEpoch = std::numeric_limits<std::uint32_t>::
 
 EmptyServer::EmptyServer(Place place, Queue& queue, Network& network, const Clock& clock,
                          RandomStream& random)
-    : place_(place),
-      network_(network),
-      random_(random),
-      loop_(queue, clock, random, [&queue, place](Time at) {
+    : place_(place), network_(network), random_(random), loop_(clock, random, [&queue, place](Time at) {
         queue.push(at, {.kind = EventKind::server_wake, .actor = place, .epoch = kEmptyServerEpoch});
       }) {}
 

@@ -14,8 +14,8 @@ namespace sim {
 class EventLoop : public client::EventLoop {
  public:
   // `schedule` must arrange for a call of run_one() at that time.
-  EventLoop(const Queue& queue, const Clock& clock, RandomStream& random, std::function<void(Time)> schedule)
-      : queue_(queue), clock_(clock), random_(random), schedule_(std::move(schedule)) {}
+  EventLoop(const Clock& clock, RandomStream& random, std::function<void(Time)> schedule)
+      : clock_(clock), random_(random), schedule_(std::move(schedule)) {}
 
   Instant now() const override { return clock_.now(); }
   std::chrono::nanoseconds wall_time() const override;
@@ -36,7 +36,6 @@ class EventLoop : public client::EventLoop {
 
   Key add(Duration after, std::function<void()> callback);
 
-  const Queue& queue_;
   const Clock& clock_;
   RandomStream& random_;
   std::function<void(Time)> schedule_;

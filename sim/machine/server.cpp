@@ -29,7 +29,7 @@ Server::Server(Place place, node::Config config, Queue& queue, Network& network,
       clock_(std::move(clock)),
       disk_(std::move(disk)),
       timers_(timers),
-      loop_(queue, clock_, timers, [this](Time at) {
+      loop_(clock_, timers, [this](Time at) {
         queue_.push(at, {.kind = EventKind::server_wake, .actor = place_, .epoch = epoch_, .id = kLoopWake});
       }) {}
 

@@ -168,7 +168,13 @@ Ran run_stale_writer(const std::string& fence) {
       {"when": {"event": "lock_granted", "where": {"lock": "read"}}, "do": "pause", "select": "holder:read"},
       {"when": {"event": "lock_granted", "where": {"lock": "written"}}, "do": "heal"}])");
   const auto worker = script_file("worker.sh", "access() { " + fence + R"sh( "$@"; }
-      is_paused() { grep -q '^State:.T' "/proc/$(cat first)/status"; }
+      # A shell whose child is stopped between vfork and exec waits in state D.
+      is_paused() {
+        for pid in $(cat first) $(cat /proc/$(cat first)/task/*/children); do
+          grep -qs '^State:.T' /proc/$pid/status && return
+        done
+        false
+      }
       if [ $RAFTSIM_CLIENT = 1 ]; then echo $$ >first; else await is_paused; fi
       token=$(lockctl acquire -t 3s counter) && touch counter || exit
       value=$(access tail -n 1 counter)

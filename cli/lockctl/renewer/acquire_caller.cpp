@@ -91,6 +91,10 @@ bool AcquireCaller::has_exited() const {
   return caller_ && caller_->has_exited();
 }
 
+std::string AcquireCaller::description() const {
+  return script_ ? " for process " + describe_processes({script_->process()}) : "";
+}
+
 WatchedScript* AcquireCaller::prepare_renewal(RenewedHold& hold) {
   if (!script_) return nullptr;
   // A subshell that has outlived its script during the wait is a script of its own.

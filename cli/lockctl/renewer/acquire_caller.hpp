@@ -22,6 +22,8 @@ class AcquireCaller {
   // Returns a descriptor that is readable once the caller has exited, or the token has no reader.
   int open_cancellation() const;
   bool has_exited() const;
+  // Returns the end of the holder's description, which names the process for which the lease is renewed.
+  std::string description() const;
 
   // Call it after the grant. Returns the process for which the lease is to be renewed, or null, and sets the
   // members of `hold` that depend on it.

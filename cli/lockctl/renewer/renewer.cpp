@@ -73,7 +73,8 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
     if (!may_dismiss(accepted.native_handle(), script.process())) return;
     const auto connection = std::make_shared<net::LocalSockets::socket>(std::move(accepted));
     net::await_input(*connection, lifeline, [&, connection](const boost::system::error_code&) {
-      if (!is_dismissal(connection->native_handle()) || !renewer->dismiss()) return;
+      if (!is_dismissal(connection->native_handle())) return;
+      if (!renewer->dismiss()) return refuse_dismissal(connection->native_handle());
       watchdog.dismiss();
       listeners.close();
     });

@@ -231,10 +231,8 @@ int execute(const Global& global, const Acquire& acquire) {
     if (!foreign) return fail(foreign.failure());
     process.exclude_holds(std::move(foreign).value());
   }
-  const auto waited =
-      holder::acquire_detached(process, global, options, holder::description_of_acquire(options))
-          .run()
-          .value();
+  const auto description = holder::description_of_acquire(options) + caller.description();
+  const auto waited = holder::acquire_detached(process, global, options, description).run().value();
   hold.cluster = waited.cluster;
   if (waited.verdict == holder::Verdict::granted) return deliver(global, acquire, waited.grant, hold, caller);
   if (waited.verdict == holder::Verdict::interrupted && waited.signal == 0)

@@ -166,8 +166,8 @@ client::Outcome release_entry(const EntryClient& servers, const std::string& nam
   for (const auto& renewer : RenewerSocket::list()) {
     if (renewer.token == token && renewer.has_entry(id) && renewer.may_have(name) &&
         (renewer.is_from(servers.cluster()) || renewer.renews_at(servers.endpoints)) &&
-        may_dismiss_renewer(entry))
-      renewer.dismiss();
+        may_dismiss_renewer(entry) && !renewer.dismiss())
+      return lock::Reply(lock::NotHeld{});
   }
   return servers.ask(lock::Operation(lock::Release{
       .name = name, .token = token, .entry = id, .record = {{entry.origin, lock::EntryEnd::released}}}));

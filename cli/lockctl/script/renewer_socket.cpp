@@ -11,7 +11,7 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kRenewerSockets = "lockctl-renews";
-constexpr char kDismissal = 'd';
+constexpr char kDismissal = 'd', kRefusal = 'r';
 // A renewer that is stopped does not reply.
 constexpr int kReplyTimeoutMs = 1000;
 
@@ -34,6 +34,12 @@ std::uint64_t bits_of(const std::string& lock_name) {
   for (int shift = 0; shift < 30; shift += 6)
     bits |= std::uint64_t{1} << (base::crc32c(lock_name) >> shift) % 64;
   return bits;
+}
+
+bool has_received(int connection, char expected) {
+  char message = 0;
+  ::recv(connection, &message, 1, MSG_DONTWAIT);
+  return message == expected;
 }
 
 }  // namespace
@@ -75,18 +81,22 @@ bool RenewerSocket::may_have(const std::string& lock_name) const {
   return (bits_of(lock_name) & ~name_bits) == 0;
 }
 
-void RenewerSocket::dismiss() const {
+bool RenewerSocket::dismiss() const {
   const int connection = connect_to(name());
-  if (connection < 0) return;
+  if (connection < 0) return true;
   pollfd reply{connection, POLLIN, 0};
   if (::send(connection, &kDismissal, 1, MSG_NOSIGNAL) == 1) ::poll(&reply, 1, kReplyTimeoutMs);
+  const bool is_refused = has_received(connection, kRefusal);
   ::close(connection);
+  return !is_refused;
 }
 
 bool is_dismissal(int connection) {
-  char message = 0;
-  ::recv(connection, &message, 1, MSG_DONTWAIT);
-  return message == kDismissal;
+  return has_received(connection, kDismissal);
+}
+
+void refuse_dismissal(int connection) {
+  ::send(connection, &kRefusal, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 }  // namespace lockctl

@@ -27,7 +27,8 @@ struct RenewerSocket {
   bool may_have(const std::string& lock_name) const;
 
   // Ends the renewals and the protection of the script, whose next command then no longer finds the hold.
-  void dismiss() const;
+  // Returns false if the renewer is stopping the script. It then ends the entry itself, after the script.
+  bool dismiss() const;
 
   lock::Token token;
   // The name of a socket is short, so these are hashes, and `name_bits` is a Bloom filter.
@@ -37,5 +38,6 @@ struct RenewerSocket {
 
 // Returns true if the peer has sent the message of dismiss(). Closing the connection confirms it.
 bool is_dismissal(int connection);
+void refuse_dismissal(int connection);
 
 }  // namespace lockctl

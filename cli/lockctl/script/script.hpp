@@ -49,7 +49,8 @@ client::Outcome find_own_hold(const EntryClient& servers, const std::string& nam
 // Returns the entry of an `acquire` that a `release` or `downgrade` of this process means, or why there is
 // none.
 base::Variant<lock::ListedEntry, lock::Code> choose_entry(const lock::EntryList& list);
-// Dismisses the lease renewer of the entry, and sends its release.
+// Dismisses the lease renewer of the entry, and sends its release. Returns NotHeld instead while the renewer
+// is stopping the script, because a trap for that SIGTERM does not end the script.
 client::Outcome release_entry(const EntryClient& servers, const std::string& name, lock::Token token,
                               const lock::ListedEntry& entry);
 

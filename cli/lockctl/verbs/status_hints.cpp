@@ -56,7 +56,10 @@ class Hints {
       hint("if the runner is dead, to let the next caller start without that delay:");
       break_now(view_.holders.front().token);
     }
-    if (!releasable.empty()) hint("if the job that acquired the lock has ended, to release it:");
+    if (!releasable.empty()) {
+      hint("a release does not stop a script that still works; for that, use `lockctl break`");
+      hint("if the job that acquired the lock has ended, to release it:");
+    }
     for (const auto token : releasable) command("release", {token_flag(token)});
     if (!unreleasable.empty()) hint("if the job has ended and its hold is re-entered or another account's:");
     for (const auto token : unreleasable) break_now(token);

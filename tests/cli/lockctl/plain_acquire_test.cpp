@@ -173,6 +173,28 @@ TEST_F(PlainAcquire, AReleaseInATrapWaitsForTheForegroundCommand) {
   }
 }
 
+// The script continues after such a trap, until SIGKILL ends it.
+TEST_F(PlainAcquire, ATrapForTheSignalOfALossDoesNotFreeTheLock) {
+  auto script = start_in("bash",
+                         "$L acquire --while-pid $$ -t 9s $N >/dev/null; "
+                         "trap '$L release $N; released=$?; is_free; echo $released $? >$F.codes' TERM; "
+                         "sh $F.job; sleep 60");
+  written_pid("work");
+  break_hold();
+  script.wait();
+  EXPECT_EQ(read("codes"), "1 124\n");
+  EXPECT_EQ(world::ctl({"run", "-w", "20s", name_, "--", "true"}).code, 0);
+}
+
+TEST_F(PlainAcquire, TheHolderIsDescribedByItsScript) {
+  auto script = start_in("bash", "$L acquire $N >/dev/null; sh $F.job; $L release $N");
+  written_pid("work");
+  EXPECT_THAT(status()["holder"]["who"].get<std::string>(),
+              testing::EndsWith(" for process " + std::to_string(script.pid()) + " (bash)"));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+}
+
 TEST_F(PlainAcquire, ACommandWithoutInputIsNoBackgroundJob) {
   auto script = start_in(bashes_.front(),
                          "$L acquire $N >/dev/null; trap '$L release $N' EXIT; bash $F.job </dev/null");

@@ -66,7 +66,7 @@ std::vector<std::int64_t> failed_periods(const JobPeriods& periods) {
 }
 
 // Returns the period whose callers wait for its next attempt, or run it. They may all have died, so a retry
-// that is overdue does not count.
+// that is overdue does not count. A pause sends them away.
 std::optional<std::int64_t> retried_period(const Job& job, std::int64_t now) {
   if (!job.options || job.options->retry_delay == 0ms || !job.periods || job.runs.empty())
     return std::nullopt;
@@ -75,7 +75,8 @@ std::optional<std::int64_t> retried_period(const Job& job, std::int64_t now) {
   if (entry == job.periods->entries.end() || entry->has_result() || entry->attempts == 0) return std::nullopt;
   const Millis delay = job.options->retry_delay;
   const Millis limit = run.duration + delay + lateness_tolerance(between(run.period_begins, run.period_ends));
-  const bool is_awaited = run.delay_of_retry(delay) == delay && between(run.started, now) <= limit;
+  const bool is_awaited =
+      run.delay_of_retry(delay) == delay && between(run.started, now) <= limit && !job.is_paused(now);
   const bool is_retried = job.running() != nullptr ? run.attempt > 1 : is_awaited;
   return is_retried ? std::optional(run.period_begins) : std::nullopt;
 }

@@ -40,7 +40,8 @@ Without -n or --timeout, such a call waits for an unreachable cluster as long as
 five minutes, but not beyond its period.
 
 --again runs a period even if it has run already. TIME is a value of LOCKD_PERIOD, or a date or time
-such as 2026-12-20 or 2026-12-20T03:15 in the job's time zone. The job keeps its options.
+such as 2026-12-20 or 2026-12-20T03:15 in the job's time zone. The job keeps its options, and the
+rerun has only the --max-hold and --keep-stderr that you give it.
 
 --dry-run and --declare run nothing, and need no command. --dry-run also stores nothing. It exits
 with 0, or with 125, 126 or 127 if the real call would. --declare lists a new job, which is late if

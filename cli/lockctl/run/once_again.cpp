@@ -58,7 +58,11 @@ int run_again(const Global& global, const Once& once, const std::string& time) {
   if (const auto read = call.read_job().run(); !read) return fail(context + read.error());
   const auto& schedule = *call.once().schedule;
   const auto current = schedule.period_at(now);
-  auto period = current;
+  const auto& job = call.job();
+  // Only a scheduled call may be early. A repair just before the next period must not take its run.
+  const bool has_begun = current.begins <= now * 1000 || (job.last && job.last->begins >= current.begins);
+  const auto newest = has_begun ? current : schedule.period_from(schedule.last(now), now);
+  auto period = newest;
   if (!time.empty()) {
     const auto named = client::named_period(schedule, time);
     if (!named) return fail("--period: " + named.error());
@@ -68,17 +72,16 @@ int run_again(const Global& global, const Once& once, const std::string& time) {
     }
     period = schedule.period_from(named->begins, now);
   }
-  if (period.begins > current.begins) {
+  if (period.begins > newest.begins) {
     return fail(context + "the period " + iso_time(period.begins / 1000, schedule.zone()) +
                 " has not begun; name an earlier one with --period");
   }
-  const auto& job = call.job();
   // After a clock change, the last of several runs for one scheduled time begins some seconds later.
   if (job.has_same_schedule && job.last->begins > period.begins && job.last->begins < period.ends)
     period.begins = job.last->begins;
-  auto claim = client::claim_of(schedule, current, /*catch_up=*/false, once.grace);
+  auto claim = client::claim_of(schedule, newest, /*catch_up=*/false, once.grace);
   claim.again = lock::span_of(period);
-  call.set_claim(current, std::move(claim));
+  call.set_claim(newest, std::move(claim));
   const auto end = holder::run_once(process, global, call.once()).run();
   if (!end.unclaimed) return end.code;
   return run_unclaimed_again(process, global, call, period);

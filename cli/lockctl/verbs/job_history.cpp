@@ -9,6 +9,7 @@
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/verbs/suggested_command.hpp"
 #include "core/api/job_health.hpp"
+#include "core/base/duration.hpp"
 #include "core/schedule/schedule.hpp"
 #include "net/zone/zone_database.hpp"
 
@@ -119,16 +120,6 @@ std::vector<std::string> flags_for_schedule(const std::string& schedule) {
   return {"--every", schedule.substr(0, comma), "--zone", schedule.substr(comma + 2)};
 }
 
-std::string rerun_lines(const Global& global, const lock::NameView& view,
-                        std::optional<std::int64_t> period) {
-  auto flags = flags_for_schedule(view.job->period.schedule);
-  flags.insert(flags.end(), {"--again", "--period",
-                             period_time_text(*view.job, period.value_or(view.job->period.begins))});
-  return std::string("hint      to run the ") + (period ? "newest failed or missed" : "last") +
-         " period again, with the job's command as COMMAND:\ncommand   " +
-         suggested_command(global, "once", view.name, flags) + " -- COMMAND\n";
-}
-
 std::string error_output_lines(const lock::Job& job) {
   const auto run = std::ranges::find_if(job.runs, [](const auto& one) { return !one.error_output.empty(); });
   if (run == job.runs.end()) return "";
@@ -137,6 +128,20 @@ std::string error_output_lines(const lock::Job& job) {
   std::istringstream lines(run->error_output);
   for (std::string line; std::getline(lines, line);) text += "          " + cli::printable(line) + "\n";
   return text;
+}
+
+std::string rerun_lines(const Global& global, const lock::NameView& view,
+                        std::optional<std::int64_t> period) {
+  auto flags = flags_for_schedule(view.job->period.schedule);
+  // These two concern a single run, so a rerun does not take them from the job.
+  if (const auto& options = view.job->options; options && options->max_hold)
+    flags.insert(flags.end(), {"--max-hold", base::format_duration(*options->max_hold)});
+  if (!error_output_lines(*view.job).empty()) flags.emplace_back("--keep-stderr");
+  flags.insert(flags.end(), {"--again", "--period",
+                             period_time_text(*view.job, period.value_or(view.job->period.begins))});
+  return std::string("hint      to run the ") + (period ? "newest failed or missed" : "last") +
+         " period again, with the job's command as COMMAND:\ncommand   " +
+         suggested_command(global, "once", view.name, flags) + " -- COMMAND\n";
 }
 
 }  // namespace

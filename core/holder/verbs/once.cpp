@@ -30,7 +30,7 @@ class OnceCall {
     const auto patient = with_outage_timeout(settings_, once_, process_.wall_millis());
     const auto waited = co_await request_run(patient);
     if (waited.verdict != Verdict::granted) co_return co_await end_without_run(waited, patient.timeout);
-    co_return co_await use_grant(waited.grant, plan);
+    co_return co_await use_grant(waited.grant, plan, patient.timeout);
   }
 
  private:
@@ -121,11 +121,11 @@ class OnceCall {
     co_return end;
   }
 
-  Task<CallEnd> use_grant(const Grant& grant, const KillPlan& plan) {
+  // The result is offered for `timeout`. Leases do not age in an outage, so the cluster may still accept it.
+  Task<CallEnd> use_grant(const Grant& grant, const KillPlan& plan, Duration timeout) {
     const auto& granted = grant.granted;
-    OnceRun run(process_.driver(),
-                {name_, granted.token, grant.entry.acquire, once_.lock.ttl, settings_.timeout,
-                 granted.ends_by, once_.again || !once_.typed.on_fail.empty()});
+    OnceRun run(process_.driver(), {name_, granted.token, grant.entry.acquire, once_.lock.ttl, timeout,
+                                    granted.ends_by, once_.again || !once_.typed.on_fail.empty()});
     if (once_.declares) {
       co_await process_.end_of([&](const Done& done) { run.skip(done); });
       co_return CallEnd{};

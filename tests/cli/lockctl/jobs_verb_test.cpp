@@ -138,6 +138,12 @@ TEST_F(JobsVerb, ThePrintedCommandKeepsTheOptionsOfTheJob) {
   EXPECT_EQ(out(line + "echo twice"), "new\n");
 }
 
+TEST_F(JobsVerb, ThePrintedCommandRepeatsTheOptionsOfARun) {
+  out("! lockctl -q once --every year --max-hold 90m --keep-stderr job -c 'echo full >&2; false' "
+      "2>/dev/null");
+  EXPECT_THAT(out("lockctl jobs job"), HasSubstr(" --max-hold 1h30m --keep-stderr --again "));
+}
+
 TEST_F(JobsVerb, APausedJobIsSkippedAndNotLate) {
   out("lockctl once --every 1s job -- true");
   ASSERT_TRUE(becomes_late("job"));

@@ -41,6 +41,19 @@ TEST_F(LockctlSchedule, IsSharedByMachinesWithTheSameRules) {
   }
 }
 
+TEST_F(LockctlSchedule, ARerunIsEarlyOnlyForAPeriodThatHasRun) {
+  const auto soon = std::time(nullptr) / 60 + 4;  // in minutes
+  const auto fields = std::to_string(soon % 60) + " " + std::to_string(soon / 60 % 24) + " * * *";
+  const auto minute_of_period = [&](const std::string& flag) {
+    const auto end = world::ctl(
+        {"once", "--every", fields, "--zone", "UTC", flag, name_, "-c", "date -d $LOCKD_PERIOD +%s"});
+    return end.code == 0 ? std::stoll(end.out) / 60 : 0;
+  };
+  EXPECT_EQ(minute_of_period("--again"), soon - 24 * 60);
+  EXPECT_EQ(minute_of_period("-q"), soon);
+  EXPECT_EQ(minute_of_period("--again"), soon);
+}
+
 TEST_F(LockctlSchedule, APeriodThatEndsDuringTheWaitGivesTheConflictCode) {
   const auto finish = world::folder() + "/skipped.finish";
   const auto caller = [&](const std::string& script) {

@@ -150,6 +150,15 @@ TEST_F(Claims, WaitForTheRetryDelayOnlyWhileAnAttemptFollows) {
       << "a retry does not hide the last failure";
 }
 
+TEST_F(Claims, HaveFailedIfAPauseTakesTheirRetry) {
+  Once request = call(201);
+  request.on_fail = OnFail::next;
+  request.retry_delay = Millis(5'000);
+  finish(start(request), 1);
+  world.ask(world.open(), PauseJob{"job", JobPause{}, {}});
+  EXPECT_TRUE(health_of(*view().job, request.called_at).has_failed);
+}
+
 TEST_F(Claims, DelayNoRetryBeyondTheEndOfTheirPeriod) {
   Once request = call(201);
   request.on_fail = OnFail::next;

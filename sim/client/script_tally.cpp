@@ -1,6 +1,7 @@
 #include "sim/client/script_tally.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace sim {
@@ -29,6 +30,7 @@ void ScriptTally::on_exit(Id script, int code, Time now) {
 }
 
 void ScriptTally::on_crash(Place place, Time now) {
+  std::erase_if(suspensions_[place], [](const Suspension& one) { return one.until == Time::max(); });
   for (const auto script : std::set(running_)) {
     if (scripts_[script].place != place) continue;
     add_deaths(scripts_[script].running, {place, now});
@@ -43,9 +45,12 @@ std::optional<Place> ScriptTally::holder(const std::string& name) const {
   return std::nullopt;
 }
 
+void ScriptTally::on_suspend(Place place, Time now) {
+  if (auto& its = suspensions_[place]; its.empty() || its.back().until != Time::max()) its.push_back({now});
+}
+
 void ScriptTally::on_resume(Place place, Time now) {
-  if (const auto asleep = suspensions_.find(place); asleep != suspensions_.end())
-    asleep->second.second = std::min(asleep->second.second, now);
+  if (auto& its = suspensions_[place]; !its.empty()) its.back().until = std::min(its.back().until, now);
 }
 
 // Until its hold has ended, the next holders of a semaphore or a shared lock have other slots.
@@ -112,12 +117,49 @@ WorkOverlap ScriptTally::overlap_of(const std::string& name, const Span& earlier
           (first == earlier.work.token ? earlier : later).work.is_guarded};
 }
 
+// Of the holders of a full semaphore, the one to blame is one whose hold had ended.
+std::optional<WorkOverlap> ScriptTally::find_overlap(const std::string& name,
+                                                     const std::vector<const Span*>& open,
+                                                     const Span& later) const {
+  const auto slots_of = [&](const Span& span) {
+    const auto slots = span.work.slots.find(name);
+    return slots != span.work.slots.end() ? slots->second : std::numeric_limits<std::uint32_t>::max();
+  };
+  std::set<lock::Token> others;
+  auto slots = slots_of(later);
+  for (const Span* other : open) {
+    if (other->work.token == later.work.token) continue;
+    others.insert(other->work.token);
+    slots = std::min(slots, slots_of(*other));
+  }
+  if (others.size() < slots) return std::nullopt;
+  std::optional<WorkOverlap> found;
+  for (const Span* other : open) {
+    if (other->work.token == later.work.token || std::min(slots_of(later), slots_of(*other)) != slots)
+      continue;
+    const auto overlap = overlap_of(name, *other, later);
+    if (!found || (slots > 1 && overlap.had_hold_ended && !found->had_hold_ended)) found = overlap;
+  }
+  return found;
+}
+
+// A machine that never resumes does no further work.
+void ScriptTally::extend_over_suspensions(Span& span) const {
+  const auto its = suspensions_.find(span.place);
+  if (its == suspensions_.end()) return;
+  for (const auto& [from, until] : its->second) {
+    if (span.work.started <= from && from < span.ended && until != Time::max())
+      span.ended = std::max(span.ended, until);
+  }
+}
+
 std::vector<WorkOverlap> ScriptTally::overlaps(Time now) const {
   auto spans = spans_;
   for (const auto script : running_) {
     for (const auto& work : scripts_[script].running)
       spans.push_back(span_of(scripts_[script].place, work, now));
   }
+  for (auto& span : spans) extend_over_suspensions(span);
   std::ranges::stable_sort(spans, {}, [](const Span& span) { return span.work.started; });
   std::vector<WorkOverlap> found;
   std::map<std::string, std::vector<const Span*>> open;
@@ -126,11 +168,7 @@ std::vector<WorkOverlap> ScriptTally::overlaps(Time now) const {
     for (const auto& name : span.work.names) {
       auto& others = open[name];
       std::erase_if(others, [&](const Span* other) { return other->ended <= span.work.started; });
-      const auto conflict = std::ranges::find_if(others, [&](const Span* other) {
-        return other->work.token != span.work.token &&
-               (other->work.exclusive.contains(name) || span.work.exclusive.contains(name));
-      });
-      if (conflict != others.end() && !first) first = overlap_of(name, **conflict, span);
+      if (!first) first = find_overlap(name, others, span);
       others.push_back(&span);
     }
     if (first) found.push_back(std::move(*first));
@@ -140,10 +178,8 @@ std::vector<WorkOverlap> ScriptTally::overlaps(Time now) const {
 
 void ScriptTally::add_kill(Place place, const std::vector<Work>& killed, Time now) {
   killed_.push_back({place, now});
-  const auto asleep = suspensions_.find(place);
-  const bool was_asleep =
-      asleep != suspensions_.end() && asleep->second.first <= now && now <= asleep->second.second;
-  add_deaths(killed, {place, was_asleep ? asleep->second.first : now});
+  const auto& its = suspensions_[place];
+  add_deaths(killed, {place, !its.empty() && now <= its.back().until ? its.back().from : now});
 }
 
 void ScriptTally::add_deaths(const std::vector<Work>& dead, Moment at) {
@@ -166,12 +202,19 @@ void ScriptTally::add_takeovers(Measured& measured, Time now) const {
     if (!ended_holds_.contains({name, token}))
       measured.cut_off.try_emplace("leases_lost",
                                    CutOff{died, "left a lease of " + name + " that had not ended", true});
+    const auto unreplaced = "was not replaced as the holder of " + name;
     const auto next = replacement_of(death);
-    if (!next && !is_wanted(name) && !recurring_.contains(name)) continue;
+    if (!next && !is_wanted(name) && !recurring_.contains(name)) {
+      const auto left = given_up_.find(name);
+      if (left == given_up_.end() || left->second <= died.at) continue;
+      measured.add_time("longest_takeover", left->second - died.at, died);
+      measured.cut_off.try_emplace("longest_takeover",
+                                   CutOff{.since = died, .what = unreplaced, .needs_longer_wait = true});
+      continue;
+    }
     measured.add_time("longest_takeover", next.value_or(now) - died.at, died);
     if (next) continue;
-    measured.cut_off.try_emplace("longest_takeover",
-                                 CutOff{died, "was not replaced as the holder of " + name, !is_wanted(name)});
+    measured.cut_off.try_emplace("longest_takeover", CutOff{died, unreplaced, !is_wanted(name)});
   }
 }
 

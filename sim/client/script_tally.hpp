@@ -17,7 +17,7 @@
 
 namespace sim {
 
-// Two pieces of work under different holds of one name, of which at least one is exclusive.
+// Two pieces of work under different holds of one name, which had no free slot for the later one.
 struct WorkOverlap {
   std::string name;
   Moment earlier, later;  // their starts
@@ -37,8 +37,9 @@ class ScriptTally {
   void on_exit(Id script, int code, Time now);
   void on_crash(Place place, Time now);
 
-  // A command that is killed while its machine is suspended has been dead since the suspension.
-  void on_suspend(Place place, Time now) { suspensions_[place] = {now, Time::max()}; }
+  // Work can neither end nor be killed while its machine is suspended, so it lasts until the machine resumes.
+  // A takeover counts from the suspension.
+  void on_suspend(Place place, Time now);
   void on_resume(Place place, Time now);
 
   // The servers report these, in the order of their log.
@@ -57,12 +58,16 @@ class ScriptTally {
   void on_request_end(Id script, bool has_failed) {
     (has_failed ? failed_ : answered_).insert(*scripts_.at(script).line);
   }
+  // The script's current call has stopped waiting, without the lock.
+  void on_give_up(Id script, Time now) {
+    for (const auto& name : scripts_.at(script).wanted) given_up_[name] = now;
+  }
   // The work is the command under a lock, or the time between `acquire` and `release`.
   struct Work {
     std::vector<std::string> names;
     lock::Token token;
-    std::set<std::string> exclusive = {};  // some of the names
-    bool is_guarded = true;                // lockctl stops it before its hold ends.
+    std::map<std::string, std::uint32_t> slots = {};  // by name: 1 if exclusive, and absent if shared
+    bool is_guarded = true;                           // lockctl stops it before its hold ends.
     // Returns when a command has ended, if it has. A paused or crashed lockctl reports that late or never.
     std::function<std::optional<Time>()> ended_at = {};
     Time started = {};
@@ -112,6 +117,9 @@ class ScriptTally {
 
     bool works_under(const std::string& name) const;
   };
+  struct Suspension {
+    Time from, until = Time::max();
+  };
   struct Death {
     std::string name;
     lock::Token token;
@@ -122,6 +130,9 @@ class ScriptTally {
   static Span span_of(Place place, Work work, Time now);
   void add_spans(Place place, const std::vector<Work>& ended, Time now);
   WorkOverlap overlap_of(const std::string& name, const Span& earlier, const Span& later) const;
+  std::optional<WorkOverlap> find_overlap(const std::string& name, const std::vector<const Span*>& open,
+                                          const Span& later) const;
+  void extend_over_suspensions(Span& span) const;
   void add_kill(Place place, const std::vector<Work>& killed, Time now);
   void add_deaths(const std::vector<Work>& dead, Moment at);
   std::optional<Time> replacement_of(const Death& death) const;
@@ -133,7 +144,8 @@ class ScriptTally {
   std::vector<Script> scripts_;
   std::set<Id> running_;
   std::set<std::string> recurring_;
-  std::map<Place, std::pair<Time, Time>> suspensions_;              // the last one of each machine
+  std::map<Place, std::vector<Suspension>> suspensions_;  // in the order of time
+  std::map<std::string, Time> given_up_;                  // when the last waiter for a name has left
   std::map<std::string, std::map<lock::Token, Time>> work_starts_;  // by name
   std::map<std::string, lock::Token> last_grants_;
   std::map<std::pair<std::string, lock::Token>, lock::Token>

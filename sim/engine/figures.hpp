@@ -82,6 +82,7 @@ struct CutOff {
   std::string what;                    // continues "client 1 at 5s "
   bool needs_longer_timeline = false;  // The clients had finished.
   bool needs_end_of_fault = false;
+  bool needs_longer_wait = false;  // The waiters had given up.
 };
 
 struct CountedEvent {

@@ -33,6 +33,13 @@ class Inventor {
   }
   std::int64_t draw_time() { return random_.between(length_ / 50, length_ * 9 / 10); }
 
+  // No lock can keep the work of a suspended machine from overlapping, so that would hide other violations.
+  bool checks_overlaps() const {
+    return scenario_.checks.overlap && std::ranges::any_of(scenario_.workload, [](const Workload& load) {
+             return static_cast<bool>(load.tuning.script);
+           });
+  }
+
   // Each doubling from a millisecond to the whole timeline is equally likely, and those above 64 ms twice so.
   std::int64_t draw_duration() {
     std::int64_t doublings = 0;
@@ -47,6 +54,7 @@ class Inventor {
     const std::string action =
         one_of({"crash", "crash", "partition", "partition", "pause", "suspend", "reset_connections", "disk"});
     step["do"] = action == "disk" && is_client ? "reset_connections" : action;
+    if (action == "suspend" && is_client && checks_overlaps()) step["do"] = "pause";
     step["select"] = target;
     if (step["do"] != "reset_connections") step["for"] = text_of(duration);
     if (step["do"] == "disk") step["how"] = one_of({"slow", "full"});

@@ -236,11 +236,31 @@ TEST(CutOffFigures, IncludeATakeoverByACallerThatPolls) {
   EXPECT_THAT(result.inconclusive.value(), HasSubstr("end the timeline later"));
 }
 
+TEST(CutOffFigures, IncludeATakeoverWhoseWaiterHasGivenUp) {
+  const auto with = [](const std::string& wait) {
+    return play(takeover_keys(R"({"command": "lockctl run -t 60s a -- sleep 60", "offset": "1s"},
+        {"command": "lockctl run -w )" +
+                                  wait + R"( a -- true", "offset": "2s"})",
+                              "crash", "21s"));
+  };
+  EXPECT_EQ(verdict_of(with("30s")), "violation");
+  EXPECT_THAT(with("10s").inconclusive.value(), HasSubstr("wait longer"));
+}
+
 TEST(CommandLines, MissThePeriodsInWhichNobodyCalls) {
   const auto result =
       play(R"("workload": [{"command": "lockctl once --every 10s a -- true", "repeat": "2s", "offset": "1s"}],
       "timeline": [{"at": "15s", "do": "crash", "select": "client:1", "for": "30s"}, {"at": "50s", "do": "heal"}])");
   EXPECT_EQ(result.figures.at("jobs_missed"), 2u);
+}
+
+TEST(CommandLines, OfferTheResultOfAScheduledJobUntilAnOutageEnds) {
+  const auto result = play(
+      R"("workload": [{"command": "lockctl once --every day a -- sleep 4", "clients": 2, "offset": "1s"}],
+      "timeline": [{"at": "3s", "do": "crash", "select": "all", "for": "40s"}, {"at": "50s", "do": "heal"}])");
+  EXPECT_EQ(verdict_of(result), "pass");
+  EXPECT_THAT(exits_of(result), testing::ElementsAre(testing::Pair("0", 2)));
+  EXPECT_EQ(result.figures.at("jobs_doubled"), 0u);
 }
 
 TEST(CommandLines, HaveNoEffectIfEveryCallIsRefused) {

@@ -254,11 +254,40 @@ TEST(OverlappingWork, EndsWithTheCommandIfLockctlCrashesBeforeItNotices) {
       "");
 }
 
+TEST(OverlappingWork, LastsUntilASuspendedMachineResumes) {
+  for (const char* command :
+       {"lockctl run -t 3s a -- sleep 20", "lockctl acquire -t 3s --while-pid $$ a; sleep 20"}) {
+    const auto after = [&](const std::string& fault) {
+      return play({line(command), line("lockctl run a -- sleep 1", "2s")},
+                  R"({"at": "3s", "select": "client:1", )" + fault + R"(}, {"at": "20s", "do": "heal"})");
+    };
+    const auto resumed = after(R"("do": "suspend", "for": "9s")");
+    ASSERT_EQ(failed_check(resumed), "overlap") << command;
+    EXPECT_THAT(resumed.violation->lines.front(), HasSubstr("as after a suspension"));
+    EXPECT_EQ(failed_check(after(R"("do": "suspend", "for": "300ms")")), "") << command;
+    EXPECT_EQ(failed_check(after(R"("do": "pause", "for": "9s")")), "") << command;
+  }
+}
+
+TEST(OverlappingWork, ExceedsTheSlotsOfASemaphore) {
+  const auto with = [](const std::string& slots) {
+    const auto command = [&](const std::string& lease) {
+      return "lockctl acquire -t " + lease + " -S " + slots + " a; sleep 9";
+    };
+    return play({line(command("30s")), line(command("2s"), "2s"), line(command("30s"), "3s")},
+                R"({"at": "15s", "do": "heal"})");
+  };
+  EXPECT_EQ(failed_check(with("3")), "");
+  const auto overfull = with("2");
+  ASSERT_EQ(failed_check(overfull), "overlap");
+  EXPECT_THAT(overfull.violation->lines.front(), HasSubstr("the script caused it"));
+}
+
 TEST(OverlappingWork, IsTheFaultOfLockdIfBothHoldsExisted) {
   ScriptTally tally;
   for (const std::uint32_t client : {1, 2}) {
     tally.on_grant("a", lock::Token(client));
-    tally.on_work_start(tally.on_start(client, "x", false, 0s), {{"a"}, lock::Token(client), {"a"}},
+    tally.on_work_start(tally.on_start(client, "x", false, 0s), {{"a"}, lock::Token(client), {{"a", 1}}},
                         client * 1s);
   }
   tally.on_hold_end("a", lock::Token(1));

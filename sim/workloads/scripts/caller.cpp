@@ -54,8 +54,9 @@ void CallObserver::on_granted(const Start& start, Time now) {
   ScriptTally::Work work{start.names, start.token, {}, call_.stops_work_at_loss(), start.ended_at};
   const auto options = call_.lock().value();
   for (const auto& wanted : options.locks) {
-    if (base::holds_alternative<lock::Exclusive>(wanted.mode))
-      work.exclusive.insert(call_.settings.full_name(wanted.name));
+    if (base::holds_alternative<lock::Shared>(wanted.mode)) continue;
+    const auto* counted = base::get_if<lock::Counted>(&wanted.mode);
+    work.slots[call_.settings.full_name(wanted.name)] = counted != nullptr ? counted->limit : 1;
   }
   world_.scripts.on_work_start(script_, std::move(work), now);
   for (const auto& name : start.names) world_.on_script_granted(place_, name);
@@ -78,6 +79,7 @@ void CallObserver::on_exit(int code, lock::Token token, Time now) {
   on_work_end(/*was_killed=*/true, now);
   // The call may have got another caller's result.
   const bool has_result = code == 0 || (call_.job() != nullptr && code == call_.work.code);
+  if (wait_ && !has_result) world_.scripts.on_give_up(script_, now);
   end_wait(now, has_result);
   if (const auto options = call_.lock()) {
     const auto* file = base::get_if<holder::FlockArguments>(&call_.call);

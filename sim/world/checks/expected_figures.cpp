@@ -78,6 +78,7 @@ Violation missed_limit(const Scenario& scenario, const Bound& bound, const Limit
 }
 
 const char* remedy_of(const Scenario& scenario, const CutOff& cut) {
+  if (cut.needs_longer_wait) return "let another line wait longer for the lock";
   if (cut.needs_end_of_fault) return "give the fault an end with 'for', or a step 'heal'";
   if (cut.needs_longer_timeline) return "end the timeline later, with a step 'heal' or limits.sim";
   if (scenario.checks.converge_within) return "raise converge_within and limits.sim";
@@ -88,9 +89,8 @@ const char* remedy_of(const Scenario& scenario, const CutOff& cut) {
 const char* blame_for(const WorkOverlap& overlap) {
   if (!overlap.had_hold_ended) return "lockd caused it: it granted the lock while the first hold existed";
   if (overlap.is_guarded)
-    return "the first hold had ended, and its machine did not stop the work in time, as after a pause or "
-           "with a "
-           "wrong clock; protect the resource with `lockctl fence`";
+    return "the first hold had ended, and its machine did not stop the work in time, as after a suspension "
+           "or with a wrong clock; protect the resource with `lockctl fence`";
   return "the script caused it: its hold had ended, and nothing stops the work after `acquire -t` or with "
          "--on-lost warn; use `lockctl run`, or a longer lease";
 }

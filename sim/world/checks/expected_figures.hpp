@@ -16,7 +16,8 @@ void observe_clients(RunContext& run, Surroundings& clients);
 // Requires that the run has ended.
 Measured measure_clients(const RunContext& run, const Surroundings& clients);
 
-// Fails the run if work has overlapped under an exclusive lock, unless `expect` limits that itself.
+// Fails the run if work has overlapped under an exclusive lock or a full semaphore, unless `expect` limits
+// that itself.
 void check_overlaps(RunContext& run, const Surroundings& clients);
 // Fails the run for a missed limit. A figure that the run's end has cut off is a lower bound, and makes the
 // run inconclusive unless it already decides its limit.

@@ -33,7 +33,8 @@ inline constexpr const char* kAddOtherServers =
 inline constexpr const char* kKeysGoBack =
     "* Keys and counters go back to the values that were kept, so `lockctl kv next` and Redis INCR can "
     "return\n"
-    "  a number a second time. Raise such counters with `lockctl kv put` before clients use them.\n";
+    "  a number a second time. Raise such counters with `lockctl kv put` before clients use them.\n"
+    "* Access rules and access keys go back too. Check `lockctl access`, and repeat any later revocation.\n";
 
 // Returns node::epoch_at() for the current time.
 base::Result<lock::Token> current_epoch(lock::Token last);

@@ -133,6 +133,18 @@ std::string next_rotation_step(const ChangeKeys& change, bool has_list) {
          (change.rotation == Rotation::start ? "switch" : "finish") + change.directory.flag() + "\n";
 }
 
+// An access key works without a certificate.
+std::string access_steps(const ChangeKeys& change, const ClusterList& list) {
+  std::string steps;
+  for (const auto& name : change.revoked) {
+    if (name != list.user && std::ranges::count(list.hosts(), name) == 0)
+      steps += "# lockctl access disallow " + cli::shell_word(name) + " --all\n";
+  }
+  return steps.empty()
+             ? ""
+             : "# If the account is to lose its rules too, which its access keys can still use:\n" + steps;
+}
+
 // The founder adds the rule, whichever cluster this user is set up for.
 int make_administrator(Global global, const CertDirectory& directory, const ClusterList& list,
                        const std::string& account) {
@@ -165,6 +177,12 @@ int execute(const Global& global, const InitCluster& init) {
   for (const auto& host : former->hosts()) {
     if (std::ranges::count(list->hosts(), host) == 0 && all->revoke(host))
       removals += (removals.empty() ? "" : ", ") + host;
+  }
+  // The revocation takes effect in this user's set-up at once, and cannot be undone.
+  if (!removals.empty() && !init.force) {
+    return fail(
+        "nothing was written, because the list lacks " + removals +
+        "; list every server, or add --force to revoke the keys of those that are removed or have moved");
   }
   const auto added = all->add_all();
   const auto plan = added ? all->plan() : added.failure();
@@ -201,7 +219,7 @@ int execute(const Global& global, const ChangeKeys& change) {
   const auto home = net::home_folder();
   const bool installs = has_list && home && is_set_up_as(home.value(), list->user, plan->founder);
   return write_cluster(global, all.value(), plan.value(), installs, false,
-                       next_rotation_step(change, has_list));
+                       access_steps(change, list.value()) + next_rotation_step(change, has_list));
 }
 
 int execute(const Global& global, const AddClient& client) {

@@ -42,8 +42,8 @@ This user administers a new cluster, and all other clients may lock, run jobs an
 directory: with ca.key, anyone can impersonate any server or client.
 
 Run it again in that directory to change the list of servers, or to renew the certificates that
-expire within 30 days. Then install each bundle that it has rewritten. It remembers --san and --set,
-and revokes the key of a server that is no longer listed.
+expire within 30 days. Then install each bundle that it has rewritten. It remembers --san and --set.
+A list that leaves a server out needs --force, because that server's key is revoked.
 
 Examples:
   # Create a cluster; a port may follow each host
@@ -148,7 +148,8 @@ struct InitClusterFlags {
     flags.values("--set", settings, "NAME=VALUE", "A setting of lockd for every server; NAME= removes it");
     flags.toggle("--no-install", skips_install,
                  "Only write this user's bundle, and leave ~/.config/lockd as it is");
-    flags.toggle("--force", force, "Replace this user's set-up for another cluster");
+    flags.toggle("--force", force,
+                 "Revoke the servers that are left out, or replace this user's other set-up");
     lifetime.declare(flags, "Validity period of new and renewed certificates (default: 365)");
     directory.declare(flags);
   }

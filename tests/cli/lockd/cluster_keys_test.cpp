@@ -99,12 +99,24 @@ TEST_F(ClusterKeys, AReplacedOrRemovedCertificateIsRevoked) {
       {"ci", "rm ci.crt ci.key; lockctl cluster client ci"},
       {host(1), "lockctl cluster revoke " + host(1)},
       {host(1), "lockctl cert server --force " + host(1)},
-      {host(2), init(1)}};
+      {host(2), init(1) + " --force"}};
   for (const auto& [name, change] : changes) {
     exits(0, "cp " + name + ".crt former; " + change);
     EXPECT_TRUE(is_revoked("former")) << change;
   }
   exits(0, init(2) + "; " + setup(2, 2));
+}
+
+TEST_F(ClusterKeys, AListThatLacksAServerRevokesNothingWithoutForce) {
+  exits(0, init(2) + "; cp ca.crt former");
+  EXPECT_THAT(exits(125, init(1)), HasSubstr("the list lacks " + host(2)));
+  EXPECT_THAT(exits(0, "cmp ca.crt former; " + init(2)), HasSubstr("nothing changed"));
+}
+
+TEST_F(ClusterKeys, ARevocationNamesTheRulesOfAClient) {
+  exits(0, init(1) + "; lockctl cluster client ci");
+  EXPECT_THAT(exits(0, "lockctl cluster revoke ci"), HasSubstr("lockctl access disallow ci --all"));
+  EXPECT_THAT(exits(0, "lockctl cluster revoke " + host(1)), testing::Not(HasSubstr("disallow")));
 }
 
 TEST_F(ClusterKeys, TheClientAndTheServerReportAnExpiry) {

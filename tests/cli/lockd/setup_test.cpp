@@ -179,7 +179,7 @@ TEST_F(ClusterSetup, NothingAcceptsTheCertificateOfAnotherHost) {
   exits(0, "lockctl cluster init production 192.0.2.1 " + address(1));
   EXPECT_THAT(exits(78, "lockd setup 192.0.2.1.bundle --config other/lockd.toml --data other/data"),
               HasSubstr("not an address of this machine"));
-  exits(0, "lockctl cert server other.example; " + init(1) + "; " + setup(1, 1));
+  exits(0, "lockctl cert server other.example; " + init(1) + " --force; " + setup(1, 1));
   ASSERT_TRUE(run(1).says("leader of term"));
   exits(0, "cp other.example.crt etc1/server.crt; cp other.example.key etc1/server.key");
   const auto refusal = "not valid for " + host(1);

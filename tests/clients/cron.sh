@@ -36,7 +36,8 @@ preload=$(faketime -f +0 printenv LD_PRELOAD)
 : >calls >runs >errors
 
 # Cron gives its jobs a new environment, so this script computes the time that the machine's daemon sees. The lock
-# stands for the ten seconds that cron leaves between two calls, which pass too quickly here.
+# stands for the ten seconds that cron leaves between two calls, which pass too quickly here. Standard output is
+# discarded, because the cluster keeps only that of the newest period, and a call at a clock change can be for an older one.
 cat >call <<'SCRIPT'
 #!/bin/bash
 . /etc/machine
@@ -48,7 +49,7 @@ flock 9
 [ $# = 3 ] || echo "$job $quarter $HOSTNAME" >>"$directory/calls"
 LD_PRELOAD=$preload FAKETIME=$(printf %+d $((now - EPOCHSECONDS))) FAKETIME_DONT_FAKE_MONOTONIC=1 \
   LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=$endpoints "$program" -q once --every "$every" "$job" -- \
-  sh -c "[ $# = 3 ] || echo $job $quarter >>'$directory/runs'" >>"$directory/errors" 2>&1 9>&- ||
+  sh -c "[ $# = 3 ] || echo $job $quarter >>'$directory/runs'" >/dev/null 2>>"$directory/errors" 9>&- ||
   echo "$job: exit code $? on $HOSTNAME" >>"$directory/errors"
 SCRIPT
 chmod +x call

@@ -21,7 +21,7 @@ inline constexpr Level kLevelThird{3};
 inline constexpr Level kLevelFourth{4};
 // Versions 0.5.0 (a92921a) and 0.6.0 (16838aa) have this level.
 inline constexpr Level kLevelFifth{5};
-// This level is not released yet.
+// Version 0.7.0 has this level.
 inline constexpr Level kLevelSixth{6};
 inline constexpr Level kLevelNewest = kLevelSixth;
 

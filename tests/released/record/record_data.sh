@@ -65,12 +65,14 @@ write_job_states() {
 write_owners_and_marks() {
   local token
   lockctl acquire -t 20h --owner pipeline-17 owned >/dev/null
-  # The older of two scripts releases first, so both entries stay, each with one mark.
+  # The older of two scripts releases first, so both entries stay, each with one mark. From 0.7.0, lockctl sets no marks.
   token=$(lockctl acquire -t 20h nested)
   start inner sh -c "lockctl acquire -t 20h --token $token nested && exec sleep 600"
   eventually 30 shows nested '.holder.entries == 2'
-  lockctl -q release nested --token "$token"
-  shows nested '.holder.marked_entries == 2'
+  if [[ $(lockd --version) = *' 0.'[56].* ]]; then
+    lockctl -q release nested --token "$token"
+    shows nested '.holder.marked_entries == 2'
+  fi
   crash inner
 }
 write_warnings_and_alerts() {
@@ -83,6 +85,14 @@ write_warnings_and_alerts() {
   # The record would expire while a test reads the data.
   lockctl -q status overdue --clear >/dev/null || [ $? = 1 ]
 }
+write_endless_holds_and_retries() {
+  lockctl acquire --owner release-manager freeze >/dev/null
+  shows freeze '.holder.left_ms == null'
+  lockctl -q break broken --token "$(lockctl acquire --owner canceled-pipeline broken)" --reason canceled >/dev/null
+  lockctl -q once --every day --zone UTC --retry-delay 10m retried -- true
+  lockctl -q once --every day --zone UTC --max-hold 2s overlong -- sleep 60 2>/dev/null || [ $? = 122 ]
+  shows overlong '.record.code == 122'
+}
 write_all() {
   write_names
   if has kv; then write_keys; fi
@@ -92,6 +102,7 @@ write_all() {
     write_owners_and_marks
     write_warnings_and_alerts
   fi
+  if lockctl help once | grep -e --retry-delay >/dev/null; then write_endless_holds_and_retries; fi
 }
 describe() {
   lockctl --output json ls >"$1.names.jsonl"

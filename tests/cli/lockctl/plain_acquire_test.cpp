@@ -181,7 +181,7 @@ TEST_F(PlainAcquire, ATrapForTheSignalOfALossDoesNotFreeTheLock) {
                          "sh $F.job; sleep 60");
   written_pid("work");
   break_hold();
-  script.wait();
+  EXPECT_NE(script.wait().code, 0);
   EXPECT_EQ(read("codes"), "1 124\n");
   EXPECT_EQ(world::ctl({"run", "-w", "20s", name_, "--", "true"}).code, 0);
 }

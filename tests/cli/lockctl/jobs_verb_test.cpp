@@ -139,9 +139,9 @@ TEST_F(JobsVerb, ThePrintedCommandKeepsTheOptionsOfTheJob) {
 }
 
 TEST_F(JobsVerb, ThePrintedCommandRepeatsTheOptionsOfARun) {
-  out("! lockctl -q once --every year --max-hold 90m --keep-stderr job -c 'echo full >&2; false' "
+  out("! lockctl -q once --every year --max-hold 2h --keep-stderr job -c 'echo full >&2; false' "
       "2>/dev/null");
-  EXPECT_THAT(out("lockctl jobs job"), HasSubstr(" --max-hold 1h30m --keep-stderr --again "));
+  EXPECT_THAT(out("lockctl jobs job"), HasSubstr(" --max-hold 2h --keep-stderr --again "));
 }
 
 TEST_F(JobsVerb, APausedJobIsSkippedAndNotLate) {

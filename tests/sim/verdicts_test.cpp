@@ -246,12 +246,13 @@ TEST(OverlappingWork, IsNoViolationIfTheLockOrTheScenarioAllowsIt) {
 }
 
 TEST(OverlappingWork, EndsWithTheCommandIfLockctlCrashesBeforeItNotices) {
-  EXPECT_EQ(
-      failed_check(play(
-          {line("lockctl run -t 3s a -- sleep 20"), line("lockctl run a -- sleep 9", "2s")},
-          R"({"at": "3s", "do": "pause", "select": "client:1"}, {"at": "10s", "do": "crash", "select": "client:1"},
-                                 {"at": "20s", "do": "heal"})")),
-      "");
+  const std::string faults = R"({"at": "3s", "do": "pause", "select": "client:1"},
+      {"at": "10s", "do": "crash", "select": "client:1"}, {"at": "20s", "do": "heal"})";
+  for (const char* command :
+       {"lockctl run -t 3s a -- sleep 20", "lockctl acquire -t 3s --while-pid $$ a; sleep 20"}) {
+    EXPECT_EQ(failed_check(play({line(command), line("lockctl run a -- sleep 9", "2s")}, faults)), "")
+        << command;
+  }
 }
 
 TEST(OverlappingWork, LastsUntilASuspendedMachineResumes) {

@@ -75,7 +75,8 @@ void CallObserver::on_work_end(bool was_killed, Time now) {
   world_.scripts.on_job_done(script_, {name, time.value_or(0)}, !time && work->attempt <= 1, now);
 }
 
-void CallObserver::on_exit(int code, lock::Token token, Time now) {
+void CallObserver::on_exit(int code, lock::Token token, Time now,
+                           std::function<std::optional<Time>()> stopped_at) {
   on_work_end(/*was_killed=*/true, now);
   // The call may have got another caller's result.
   const bool has_result = code == 0 || (call_.job() != nullptr && code == call_.work.code);
@@ -87,7 +88,7 @@ void CallObserver::on_exit(int code, lock::Token token, Time now) {
         script_, !has_result && code != (file != nullptr ? file->conflict_code : options->timeout_code));
   }
   if (token && base::holds_alternative<holder::DetachedAcquire>(call_.call))
-    on_granted({call_.names(), token}, now);
+    on_granted({.names = call_.names(), .token = token, .ended_at = std::move(stopped_at)}, now);
 }
 
 }  // namespace sim

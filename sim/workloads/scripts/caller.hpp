@@ -28,8 +28,8 @@ class CallObserver {
   };
   void on_work_start(Start start, Time now);
   void on_work_end(bool was_killed, Time now);
-  // `token` is what `acquire` has printed.
-  void on_exit(int code, lock::Token token, Time now);
+  // `token` is what `acquire` has printed, and `stopped_at` returns when its renewer has stopped the script.
+  void on_exit(int code, lock::Token token, Time now, std::function<std::optional<Time>()> stopped_at);
 
  private:
   void end_wait(Time now, bool has_result);
@@ -60,7 +60,8 @@ class ScriptShell {
   };
   struct Result {
     int code = 0;
-    lock::Token token = {};  // that `acquire` has printed
+    lock::Token token = {};                                // that `acquire` has printed
+    std::function<std::optional<Time>()> stopped_at = {};  // may be empty
   };
   struct Stop {
     int code = 0;

@@ -81,7 +81,7 @@ class ScriptProcess : public Program {
     const ScriptShell::Request request{script_, call, tokens_[call.token_variable],
                                        agent.clock().wall_offset()};
     const auto result = co_await shell_->call(request, observer);
-    observer.on_exit(result.code, result.token, agent.world_now());
+    observer.on_exit(result.code, result.token, agent.world_now(), result.stopped_at);
     if (!call.sets_variable.empty()) tokens_[call.sets_variable] = result.token;
     if (result.token && call.renewed_acquire() != nullptr) renewed_.push_back(result.token);
     co_return result.code;

@@ -121,6 +121,12 @@ std::optional<ScriptShell::Stop> ScriptHolds::stop() const {
   return ScriptShell::Stop{(*hold)->processes->code(), (*hold)->processes->ended_at()};
 }
 
+std::function<std::optional<Time>()> ScriptHolds::stop_time_of_latest() const {
+  return [hold = holds_.back()] {
+    return hold->has_stopped_script() ? std::optional(hold->processes->ended_at()) : std::nullopt;
+  };
+}
+
 void ScriptHolds::on_exit(int code) {
   for (const auto& hold : holds_) {
     hold->script = nullptr;

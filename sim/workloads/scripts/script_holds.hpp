@@ -28,6 +28,8 @@ class ScriptHolds {
   // The script is about to release this hold.
   void dismiss(lock::Token token);
   std::optional<ScriptShell::Stop> stop() const;
+  // Returns a function that outlives this object, and reports when the latest hold has stopped the script.
+  std::function<std::optional<Time>()> stop_time_of_latest() const;
   // Must be called before this object is destroyed, unless the machine crashes.
   void on_exit(int code);
 

@@ -107,6 +107,7 @@ class SimulatedCall {
     result.token = waited.grant.granted.token;
     const auto config = config_of(request_);
     co_await holds_.add(request_.call, waited.grant, config);
+    result.stopped_at = holds_.stop_time_of_latest();
     co_return result;
   }
 

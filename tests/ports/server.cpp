@@ -42,16 +42,14 @@ double reserved_bytes(TlsClient& client) {
 }
 
 // Commands of a closed connection may still run. While they use 90% of the memory, the share of a second
-// account is too small to copy a large collection.
-void await_free_memory(int http_port) {
-  using namespace std::chrono_literals;
-  TlsClient http(http_port, "admin");
-  const auto deadline = std::chrono::steady_clock::now() + 30s;
-  while (reserved_bytes(http) > 128 << 20) {
-    if (std::chrono::steady_clock::now() > deadline)
-      throw std::runtime_error("the server keeps the memory of closed connections");
-    std::this_thread::sleep_for(20ms);
+// account is too small to copy a large collection. The memory in use can fall between two of those commands.
+bool copy_unless_refused(TlsClient& redis) {
+  for (const std::string key : {"s", "l", "h", "e", "z"}) {
+    const auto reply = redis.call_redis(redis_command({"COPY", "red/first/" + key, "red/" + key, "REPLACE"}));
+    if (reply.starts_with("-OOM")) return false;
+    if (reply.starts_with('-')) throw std::runtime_error("COPY has failed: " + reply);
   }
+  return true;
 }
 
 }  // namespace
@@ -122,10 +120,14 @@ void Server::fill() const {
 }
 
 void Server::restore_keys() const {
-  await_free_memory(port(Port::http));
-  TlsClient redis(port(Port::redis), "admin");
-  for (const std::string key : {"s", "l", "h", "e", "z"})
-    run(redis, {"COPY", "red/first/" + key, "red/" + key, "REPLACE"});
+  using namespace std::chrono_literals;
+  TlsClient http(port(Port::http), "admin"), redis(port(Port::redis), "admin");
+  const auto deadline = std::chrono::steady_clock::now() + 30s;
+  while (reserved_bytes(http) > 128 << 20 || !copy_unless_refused(redis)) {
+    if (std::chrono::steady_clock::now() > deadline)
+      throw std::runtime_error("the server keeps the memory of closed connections");
+    std::this_thread::sleep_for(20ms);
+  }
 }
 
 std::size_t Server::take_peak_memory() const {

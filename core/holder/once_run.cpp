@@ -101,12 +101,18 @@ void OnceRun::store(bool may_retry) {
                                 .cut = output_.is_cut,
                                 .error_output = outcome_.code != 0 ? output_.errors : "",
                                 .warning = outcome_.warning};
-  driver_.begin(lock::Operation(finish), std::max(config_.timeout, config_.ttl),
-                [this, may_retry](const client::Finished& finished) {
-                  if (may_retry && reply_as<lock::Refused>(finished.outcome) && !output_.bytes.empty())
-                    return shorten_output([this] { store(false); });
-                  report(finished.outcome);
-                });
+  storing_ =
+      driver_.begin(lock::Operation(finish), std::max(config_.timeout, config_.ttl),
+                    [this, may_retry](const client::Finished& finished) {
+                      storing_.reset();
+                      if (may_retry && reply_as<lock::Refused>(finished.outcome) && !output_.bytes.empty())
+                        return shorten_output([this] { store(false); });
+                      report(finished.outcome);
+                    });
+}
+
+void OnceRun::give_up() {
+  if (storing_) driver_.give_up(*storing_);
 }
 
 void OnceRun::report(const client::Outcome& outcome) {

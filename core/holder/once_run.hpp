@@ -51,6 +51,8 @@ class OnceRun {
   // The caller calls one of these. They close the session, unless it has expired or no server replies.
   void skip(Done done);
   void conclude(const CommandOutcome& outcome, JobOutput output, OnResult done);
+  // Stops offering the result, whose outcome is then unknown.
+  void give_up();
 
  private:
   void leave(std::optional<lock::RunStop> stop, Done done);
@@ -64,6 +66,7 @@ class OnceRun {
   CommandOutcome outcome_;
   JobOutput output_;
   OnResult done_;
+  std::optional<client::CallId> storing_;
 };
 
 }  // namespace holder

@@ -9,6 +9,7 @@ namespace holder {
 namespace {
 
 constexpr Duration kOutageTimeout = std::chrono::minutes(5);
+constexpr Duration kSignalCheckEvery = std::chrono::milliseconds(200);
 
 int code_of_replay(const lock::OnceEnded& ended, bool may_cut_output) {
   if (ended.state == "lost") return kUnknownOutcome;
@@ -141,6 +142,14 @@ class OnceCall {
     if (once_.period) work.period = granted.period.value_or(lock::span_of(*once_.period)).begins;
     auto ended = co_await process_.supervise(work);
     const auto outcome = outcome_of(ended.end);
+    // A stop signal ends the offer, but only after the time that any call has.
+    const auto timer = process_.loop().make_timer();
+    const std::function<void()> check_signal = [&] {
+      if (process_.stop_signal() != 0) return run.give_up();
+      timer->start(kSignalCheckEvery, check_signal);
+    };
+    if (const auto usual = std::max<Duration>(settings_.timeout, once_.lock.ttl); timeout > usual)
+      timer->start(usual, check_signal);
     const auto result = co_await process_.result_of<JobResult>(
         [&](const auto& done) { run.conclude(outcome, std::move(ended.output), done); });
     process_.reports().on_job_result(once_, granted, result, outcome);

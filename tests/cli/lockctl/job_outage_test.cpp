@@ -1,5 +1,7 @@
 // Scheduled jobs and their checks on a server of their own, which is down or has access rules.
 #include <algorithm>
+#include <csignal>
+#include <fstream>
 #include <gmock/gmock.h>
 
 #include "tests/cli/certified_cluster.hpp"
@@ -33,6 +35,19 @@ TEST_F(JobsOnOneServer, ACallOutlastsAnOutageUnlessTheUserHasLimitedIt) {
   const auto end = patient.wait();
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_EQ(end.out, "ran\n");
+}
+
+TEST_F(JobsOnOneServer, ASignalEndsTheOfferOfAResult) {
+  ASSERT_TRUE(start_alone());
+  auto caller = begin({"once", "--every", "year", "job", "-c",
+                       "echo $$ >job.pid; until [ -e job.end ]; do sleep 0.02; done"});
+  ASSERT_TRUE(world::eventually([&] { return world::pid_in(folder_ + "/job.pid") > 0; }));
+  servers_.erase(1);
+  std::ofstream(folder_ + "/job.end") << "";
+  ASSERT_TRUE(world::eventually([&] { return ::kill(world::pid_in(folder_ + "/job.pid"), 0) != 0; }));
+  caller.signal(SIGTERM);
+  // The signal can also arrive before lockctl has noticed the exit.
+  EXPECT_THAT(caller.wait().code, testing::AnyOf(120, 143));
 }
 
 TEST_F(JobsOnOneServer, ACheckThatMaySeeNothingFails) {

@@ -43,23 +43,21 @@ class Hints {
     }
     if (std::ranges::any_of(view_.holders, [](const auto& holder) { return !holder.with.empty(); }))
       hint("ending a hold of several locks frees all of them");
-    std::vector<lock::Token> attached, releasable, unreleasable;
+    std::vector<lock::Token> stoppable, releasable, unreleasable;
     for (const auto& holder : view_.holders) {
+      // The hold of a script looks like any other without an owner, and a release would not stop the script.
+      if (!holder.detached || holder.owner.empty()) stoppable.push_back(holder.token);
       // `release` ends one entry of a hold, and only for the holder's account.
-      if (!holder.detached) attached.push_back(holder.token);
       if (holder.detached && holder.entries == 1) releasable.push_back(holder.token);
       if (holder.detached && (holder.entries > 1 || !holder.by.empty())) unreleasable.push_back(holder.token);
     }
-    if (!attached.empty()) hint("to stop a holder (its hold ends when it exits or its lease expires):");
-    for (const auto token : attached) break_hold(token);
+    if (!stoppable.empty()) hint("to stop a holder (its hold ends when it exits or its lease expires):");
+    for (const auto token : stoppable) break_hold(token);
     if (is_once_running()) {
       hint("if the runner is dead, to let the next caller start without that delay:");
       break_now(view_.holders.front().token);
     }
-    if (!releasable.empty()) {
-      hint("a release does not stop a script that still works; for that, use `lockctl break`");
-      hint("if the job that acquired the lock has ended, to release it:");
-    }
+    if (!releasable.empty()) hint("if the job that acquired the lock has ended, to release it:");
     for (const auto token : releasable) command("release", {token_flag(token)});
     if (!unreleasable.empty()) hint("if the job has ended and its hold is re-entered or another account's:");
     for (const auto token : unreleasable) break_now(token);

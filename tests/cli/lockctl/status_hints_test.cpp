@@ -65,13 +65,13 @@ TEST(StatusHints, FreeAcquiredHoldsOfEveryMode) {
   const auto exclusive = world::fresh_name(), other = world::fresh_name();
   acquire({exclusive + "," + other});
   EXPECT_THAT(ctl({"status", other}).out, HasSubstr("frees all of them"));
-  follow({"status", other}, 1);
+  follow({"status", other}, 2);
   EXPECT_TRUE(is_free(exclusive + "," + other));
   for (const std::string mode : {"--shared", "--semaphore=2"}) {
     const auto name = world::fresh_name();
     acquire({mode, name});
     acquire({mode, name});
-    follow({"status", name}, 2);
+    follow({"status", name}, 4);
     EXPECT_TRUE(is_free(name)) << mode;
   }
 }
@@ -79,8 +79,15 @@ TEST(StatusHints, FreeAcquiredHoldsOfEveryMode) {
 TEST(StatusHints, FreeAHoldThatWasEnteredTwice) {
   const auto name = world::fresh_name();
   acquire({"--token", acquire({name}), name});
-  follow({"status", name}, 1);
+  follow({"status", name}, 2);
   EXPECT_TRUE(is_free(name));
+}
+
+TEST(StatusHints, OfferABreakBeforeARelease) {
+  const auto name = world::fresh_name();
+  acquire({name});
+  const auto shown = ctl({"status", name}).out;
+  EXPECT_LT(shown.find(" break " + name), shown.find(" release " + name)) << shown;
 }
 
 TEST(StatusHints, StopARunningHolder) {
@@ -139,7 +146,7 @@ TEST(StatusHints, QuoteNamesAndKeepTheNamespace) {
   const auto ns = world::fresh_name() + "$(x)";
   for (const std::string name : {"plain", "it's;*&", "-dash", "a\xE2\x80\xAE%s\\b"}) {
     acquire({ns + "/" + name});
-    follow({"--ns", ns, "status", "--", name}, 1);
+    follow({"--ns", ns, "status", "--", name}, 2);
     EXPECT_TRUE(is_free(ns + "/" + name)) << name;
   }
 }
@@ -148,7 +155,7 @@ TEST(StatusHints, KeepTheConfigurationFileAndAnOverriddenNamespace) {
   const auto name = world::fresh_name(), file = world::folder() + "/hints.toml";
   std::ofstream(file) << "ns = 'elsewhere'\n";
   acquire({name});
-  follow({"--config", file, "--ns", "", "status", name}, 1);
+  follow({"--config", file, "--ns", "", "status", name}, 2);
   EXPECT_TRUE(is_free(name));
 }
 

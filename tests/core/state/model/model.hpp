@@ -160,6 +160,7 @@ class Model {
   bool deadlocked(SessionId session) const;
   bool is_stuck(SessionId party, const std::set<std::uint64_t>& stuck) const;
   std::set<SessionId> hindering(const Request& request, const std::set<std::uint64_t>& stuck) const;
+  bool overtakes(const Request& wish) const;
   bool waits_below(SessionId session) const;
   std::set<std::string> names_in_use() const;
   Lease lease(const Grant& hold, const Entry& entry) const;

@@ -292,8 +292,11 @@ Model::MaybeReply Model::pursue(Request wish, bool wait, bool barge, const Once*
     }
   }
   const bool barges = now && barge && !waits_below(wish.session);
+  // A waiter that shows a token is in a cycle from the moment when that hold gets a detached entry. This is no
+  // reason to refuse it a further lock, unless it takes a place before somebody.
+  const bool is_harmless = now && !wish.replaces_all && !overtakes(wish) && deadlocked(wish.session);
   line_.push_back(wish);
-  if (!barges && deadlocked(wish.session)) return *this = as_it_was, Deadlock{};
+  if (!barges && !is_harmless && deadlocked(wish.session)) return *this = as_it_was, Deadlock{};
   ++arrivals_;
   for (const auto& request : superseded) {
     const auto& by = clients_.at(wish.session).who;
@@ -308,6 +311,13 @@ Model::MaybeReply Model::pursue(Request wish, bool wait, bool barge, const Once*
   if (!now) return see_to_pending(wish.locks.front().name), std::nullopt;
   line_.pop_back();
   return grant(wish, false);
+}
+
+bool Model::overtakes(const Request& wish) const {
+  return std::ranges::any_of(line_, [&](const Request& other) {
+    const auto is_needed = [&](const Wanted& one) { return find(other.locks, one.name) != nullptr; };
+    return other.level < wish.level && std::ranges::any_of(wish.locks, is_needed);
+  });
 }
 
 bool Model::waits_below(SessionId session) const {

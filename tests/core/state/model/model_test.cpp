@@ -80,10 +80,15 @@ RC_GTEST_PROP(Machine, AnswersShowsAndKeepsWhatTheModelDoes, ()) {
   RC_CLASSIFY(chooses, "of a pool after waiting");
 }
 
-// Most sessions run under another, and most requests are for the slots of two semaphores.
-RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
+Limits limits_for_nesting() {
   Limits limits = tight_limits();
   limits.sessions = limits.entries_per_hold = limits.waiters_per_lock = 8;
+  return limits;
+}
+
+// Most sessions run under another, and most requests are for the slots of two semaphores.
+RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
+  const Limits limits = limits_for_nesting();
   Story story;
   story.machine = Machine(limits);
   Model model(limits);
@@ -104,6 +109,24 @@ RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
     }
   });
   RC_CLASSIFY(lends_after_wait, "lent after waiting");
+}
+
+// Session 5 shows the token of the hold of `b`, and waits for `b`. Session 6 adds a detached entry to that
+// hold. Then session 5 asks for `a`, which nobody uses.
+TEST(Machine, GrantsAnUnusedLockToAWaiterInACycleAsTheModelDoes) {
+  const Step open, open_later{.pause = 1}, open_under_first{.who = 6};
+  const Step take_slot{5, 2, 1, 6, 3, 1}, wait{5, 2, 1, 6, 0, 0}, enter{7, 0, 1, 0, 3, 0}, ask{7, 2, 0, 1, 0, 0};
+  Story story;
+  story.machine = Machine(limits_for_nesting());
+  Model model(limits_for_nesting());
+  std::string of_machine, of_model;
+  story.tell({open, open, take_slot, open, open, open_later, open_under_first, open_later, wait, enter, ask},
+             [&](const Chapter& chapter) {
+               of_machine = told(chapter.applied.answers);
+               of_model = told(model.apply(chapter.stamp, chapter.commands).answers);
+             });
+  EXPECT_EQ(of_machine, " 0/0 session_opened 5/1 queued 6/1 granted 5/2 granted");
+  EXPECT_EQ(of_model, of_machine);
 }
 
 }  // namespace

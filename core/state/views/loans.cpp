@@ -39,6 +39,23 @@ bool can_borrow(const State& state, SessionId id, Token token, const std::string
   return false;
 }
 
+// Calls `see` for each hold of the name in which a live session has an entry, in any order.
+void for_each_holding_of(const State& state, SessionId id, const LockState& lock, auto see) {
+  const Session* session = state.sessions.find(id);
+  if (session == nullptr) return;
+  // Either list may be long, so the shorter one is searched.
+  if (session->entries.size() <= lock.holders.size()) {
+    for (const auto& [acquire, token] : session->entries) {
+      if (const Holding* holding = lock.find(token)) see(*holding);
+    }
+    return;
+  }
+  for (const Holding& holding : lock.holders) {
+    const auto& entries = state.locks.holds().at(holding.token).entries;
+    if (std::ranges::find(entries, id, &HoldEntry::session) != entries.end()) see(holding);
+  }
+}
+
 // Returns the holds of the requested names that may enclose the session, the newest first.
 std::set<Token, std::greater<>> enclosing_holds(const State& state, SessionId id, const Waiting& request) {
   const Session& session = state.sessions.at(id);
@@ -47,12 +64,12 @@ std::set<Token, std::greater<>> enclosing_holds(const State& state, SessionId id
   for (const Wanted& wanted : request.locks) {
     const LockState* lock = state.locks.find(wanted.name);
     if (lock == nullptr || !has_one_user(request, wanted)) continue;
-    const auto add = [&](const Holding* holding) {
-      if (holding != nullptr) tokens.insert(holding->token);
-    };
-    add(holding_of_session(state, id, *lock));
-    for (const SessionId ancestor : session.ancestors) add(holding_of_session(state, ancestor, *lock));
-    for (const Token token : session.shown) add(lock->find(token));
+    const auto add = [&](const Holding& holding) { tokens.insert(holding.token); };
+    for_each_holding_of(state, id, *lock, add);
+    for (const SessionId ancestor : session.ancestors) for_each_holding_of(state, ancestor, *lock, add);
+    for (const Token token : session.shown) {
+      if (const Holding* holding = lock->find(token)) add(*holding);
+    }
   }
   return tokens;
 }
@@ -60,22 +77,11 @@ std::set<Token, std::greater<>> enclosing_holds(const State& state, SessionId id
 }  // namespace
 
 const Holding* holding_of_session(const State& state, SessionId id, const LockState& lock) {
-  const Session* session = state.sessions.find(id);
-  if (session == nullptr) return nullptr;
-  // Either list may be long, so the shorter one is searched.
-  if (session->entries.size() <= lock.holders.size()) {
-    const Holding* oldest = nullptr;
-    for (const auto& [acquire, token] : session->entries) {
-      const Holding* holding = lock.find(token);
-      if (holding != nullptr && (oldest == nullptr || token < oldest->token)) oldest = holding;
-    }
-    return oldest;
-  }
-  for (const Holding& holding : lock.holders) {
-    const auto& entries = state.locks.holds().at(holding.token).entries;
-    if (std::ranges::find(entries, id, &HoldEntry::session) != entries.end()) return &holding;
-  }
-  return nullptr;
+  const Holding* oldest = nullptr;
+  for_each_holding_of(state, id, lock, [&](const Holding& holding) {
+    if (oldest == nullptr || holding.token < oldest->token) oldest = &holding;
+  });
+  return oldest;
 }
 
 bool is_lent_to_another(const State& state, SessionId id, const Waiting& request, const Loan& loan) {

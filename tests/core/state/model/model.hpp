@@ -111,6 +111,7 @@ class Model {
                const std::set<std::uint64_t>* stuck = nullptr) const;
   std::optional<std::pair<Token, Request>> loan(Request wish,
                                                 const std::set<std::uint64_t>* stuck = nullptr) const;
+  std::vector<Request> in_turn() const;
   void lend(const std::string& name);
   static bool is_detached(const Grant& hold);
   LogTime lease_end(const Grant& hold, const Entry& entry) const;

@@ -122,13 +122,17 @@ std::optional<std::pair<Token, Model::Request>> Model::loan(Request wish,
   return std::nullopt;
 }
 
-void Model::lend(const std::string& name) {
-  const auto has_name = [&](const auto& one) { return find(one.second.locks, name) != nullptr; };
-  if (std::ranges::none_of(holds_, has_name)) return;
+std::vector<Model::Request> Model::in_turn() const {
   auto line = line_;
   std::ranges::stable_sort(line, {}, &Request::arrival);
   std::ranges::stable_sort(line, std::greater(), &Request::level);
-  for (const auto& request : line) {
+  return line;
+}
+
+void Model::lend(const std::string& name) {
+  const auto has_name = [&](const auto& one) { return find(one.second.locks, name) != nullptr; };
+  if (std::ranges::none_of(holds_, has_name)) return;
+  for (const auto& request : in_turn()) {
     const auto found = find(request.locks, name) != nullptr ? loan(request) : std::nullopt;
     if (!found) continue;
     drop(request);
@@ -266,11 +270,12 @@ Model::MaybeReply Model::pursue(Request wish, bool wait, bool barge, const Once*
   }
   std::vector<Request> superseded;
   if (wish.replaces_all) {
-    for (const auto& request : std::vector<Request>(line_)) {
-      const auto is_needed = [&](const Wanted& one) { return find(request.locks, one.name) != nullptr; };
-      if (request.any > 0 || std::ranges::none_of(wish.locks, is_needed)) continue;
-      superseded.push_back(request);
-      drop(request);
+    for (const auto& wanted : wish.locks) {
+      for (const auto& request : in_turn()) {
+        if (request.any > 0 || find(request.locks, wanted.name) == nullptr) continue;
+        superseded.push_back(request);
+        drop(request);
+      }
     }
     now = !rest_ && grantable(wish);
   } else if (wish.newest && wait && !now) {

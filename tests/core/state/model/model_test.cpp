@@ -80,24 +80,13 @@ RC_GTEST_PROP(Machine, AnswersShowsAndKeepsWhatTheModelDoes, ()) {
   RC_CLASSIFY(chooses, "of a pool after waiting");
 }
 
-Limits limits_for_nesting() {
+// Returns whether a slot was lent to a caller that had waited.
+bool assert_same_with_nesting(const std::vector<Step>& nested) {
   Limits limits = tight_limits();
   limits.sessions = limits.entries_per_hold = limits.waiters_per_lock = 8;
-  return limits;
-}
-
-// Most sessions run under another, and most requests are for the slots of two semaphores.
-RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
-  const Limits limits = limits_for_nesting();
   Story story;
   story.machine = Machine(limits);
   Model model(limits);
-  auto nested = *steps();
-  for (Step& step : nested) {
-    step.name %= 2;
-    step.manner = step.manner < 3 ? step.manner : 3;
-    step.pause /= 5;
-  }
   bool lends_after_wait = false;
   story.tell(nested, [&](const Chapter& chapter) {
     story.machine.check();
@@ -108,25 +97,65 @@ RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
       lends_after_wait = lends_after_wait || (granted != nullptr && granted->waited && granted->entries > 1);
     }
   });
+  return lends_after_wait;
+}
+
+// Most sessions run under another, and most requests are for the slots of two semaphores.
+RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
+  auto nested = *steps();
+  for (Step& step : nested) {
+    step.name %= 2;
+    step.manner = step.manner < 3 ? step.manner : 3;
+    step.pause /= 5;
+  }
+  const bool lends_after_wait = assert_same_with_nesting(nested);
   RC_CLASSIFY(lends_after_wait, "lent after waiting");
 }
 
+// The following stories are rare among the random ones.
+constexpr Step kNewSession, kLaterSession{.pause = 1};
+
 // Session 5 shows the token of the hold of `b`, and waits for `b`. Session 6 adds a detached entry to that
 // hold. Then session 5 asks for `a`, which nobody uses.
-TEST(Machine, GrantsAnUnusedLockToAWaiterInACycleAsTheModelDoes) {
-  const Step open, open_later{.pause = 1}, open_under_first{.who = 6};
-  const Step take_slot{5, 2, 1, 6, 3, 1}, wait{5, 2, 1, 6, 0, 0}, enter{7, 0, 1, 0, 3, 0}, ask{7, 2, 0, 1, 0, 0};
-  Story story;
-  story.machine = Machine(limits_for_nesting());
-  Model model(limits_for_nesting());
-  std::string of_machine, of_model;
-  story.tell({open, open, take_slot, open, open, open_later, open_under_first, open_later, wait, enter, ask},
-             [&](const Chapter& chapter) {
-               of_machine = told(chapter.applied.answers);
-               of_model = told(model.apply(chapter.stamp, chapter.commands).answers);
-             });
-  EXPECT_EQ(of_machine, " 0/0 session_opened 5/1 queued 6/1 granted 5/2 granted");
-  EXPECT_EQ(of_model, of_machine);
+RC_GTEST_PROP(Machine, GrantsAnUnusedLockToAWaiterInACycle, ()) {
+  assert_same_with_nesting({kNewSession,
+                            kNewSession,
+                            {5, 2, 1, 6, 3, 1},
+                            kNewSession,
+                            kNewSession,
+                            kLaterSession,
+                            {.who = 6},
+                            kLaterSession,
+                            {5, 2, 1, 6, 0, 0},
+                            {7, 0, 1, 0, 3, 0},
+                            {7, 2, 0, 1, 0, 0}});
+}
+
+// Session 2 has an entry in a hold whose slot of `a` is lent to session 4, and a slot in a later hold. It
+// asks for `a` again.
+RC_GTEST_PROP(Machine, LendsASlotFromAnyHoldOfASession, ()) {
+  assert_same_with_nesting({kNewSession,
+                            kLaterSession,
+                            {11, 0, 0, 0, 3, 0},
+                            kNewSession,
+                            kNewSession,
+                            kLaterSession,
+                            {6, 4, 1, 0, 0, 0},
+                            {5, 0, 0, 6, 3, 0},
+                            {7, 4, 0, 0, 3, 0},
+                            {5, 4, 0, 6, 3, 0}});
+}
+
+// Session 4 waits for `a` before session 2, although it has asked later. Session 3 replaces both.
+RC_GTEST_PROP(Machine, ReplacesWaitersInTheOrderOfTheQueue, ()) {
+  assert_same_with_nesting({kNewSession,
+                            kNewSession,
+                            kNewSession,
+                            kNewSession,
+                            {5, 6, 0, 6, 0, 1},
+                            {7, 4, 0, 4, 3, 0},
+                            {11, 0, 0, 3, 0, 0},
+                            {7, 2, 0, 7, 1, 0}});
 }
 
 }  // namespace

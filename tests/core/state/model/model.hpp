@@ -129,6 +129,8 @@ class Model {
                                    const std::optional<DetachedEntry>& one = {}) const;
   // Entries have left, others stay.
   void go_on(Token token, bool clean);
+  // The hold keeps only what its entries have asked for.
+  void shrink(Token token, bool clean);
   bool let_go(Token token, SessionId id, std::optional<Sequence> acquire);
   // All have let go, or its time has come.
   void lift(Token token, bool in_time);

@@ -184,6 +184,11 @@ void Model::go_on(Token token, bool clean) {
     hold.detached_end.reset();
   for (const auto& lock : hold.locks) returned_.insert(lock.name);
   if (!clean && hold.delay > Millis(0)) hold.owed = now_ + hold.delay;
+  shrink(token, clean);
+}
+
+void Model::shrink(Token token, bool clean) {
+  Grant& hold = holds_.at(token);
   if (hold.owed > now_) return;
   std::vector<Wanted> locks;
   for (auto lock : hold.locks) {
@@ -308,7 +313,7 @@ Reply Model::downgrade(SessionId id, const Downgrade& request) {
         lock.mode = Shared{};
     }
   }
-  go_on(request.token, true);
+  shrink(request.token, true);
   return Downgraded{};
 }
 

@@ -226,6 +226,14 @@ bool is_retried(const Transition& step, Token token, const Hold& run) {
   if (const auto* finished = step.reply<lock::OnceFinished>();
       finished && executed_on<lock::FinishOnce>(step, token))
     return finished->state == "pending";
+  const auto *job = row_of(step.before.jobs(), name), *kept = row_of(step.after.jobs(), name);
+  const auto* active = job != nullptr && kept != nullptr ? job->running() : nullptr;
+  const bool is_listed = active != nullptr && active->token == token;
+  // The record alone can hide a refund, because the next run may take its number from the job.
+  if (is_listed) {
+    const auto ended = std::ranges::find(kept->runs, token, &lock::JobRun::token);
+    if (ended == kept->runs.end() || ended->reason == lock::StopReason::not_started) return false;
+  }
   if (run.once) {
     const auto& before = step.before.records().at(name);
     const auto* after = row_of(step.after.records(), name);
@@ -233,12 +241,7 @@ bool is_retried(const Transition& step, Token token, const Hold& run) {
            after->attempt == before.attempt + (after->state == "running" ? 1 : 0) &&
            (after->state == "pending" || after->state == "running");
   }
-  const auto *before = row_of(step.before.jobs(), name), *after = row_of(step.after.jobs(), name);
-  const auto* active = before != nullptr ? before->running() : nullptr;
-  if (active == nullptr || active->token != token || after == nullptr) return false;
-  const auto ended = std::ranges::find(after->runs, token, &lock::JobRun::token);
-  return ended != after->runs.end() && ended->reason != lock::StopReason::not_started &&
-         std::ranges::any_of(after->periods.value().entries, [&](const lock::PeriodEntry& entry) {
+  return is_listed && std::ranges::any_of(kept->periods.value().entries, [&](const lock::PeriodEntry& entry) {
            return entry.begins == active->period_begins && !entry.has_result();
          });
 }

@@ -50,15 +50,15 @@ std::string draw_worst_seed(const sim::Results& results) {
 
 std::string scenario_heading(const sim::Results& results) {
   const auto& scenario = results.scenario;
-  std::string phrases, idle;
-  for (const auto& phrase : figure_phrases(results.summary.figures))
-    phrases += (phrases.empty() ? "" : " · ") + cli::markup(phrase);
+  std::string lines, idle;
+  for (const auto& line : figure_lines(results.summary.figures))
+    lines += (lines.empty() ? "" : "<br>") + cli::markup(line);
   for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
     idle += (idle.empty() ? "; faults never injected: " : ", ") + path + results.summary.explain_idle(path);
   return "<h3 id=\"s-" + cli::markup(scenario.name) + "\">" + cli::markup(scenario.name) + "</h3>\n" +
          (scenario.about.empty() ? "" : "<p class=\"story\">" + cli::markup(scenario.about) + "</p>\n") +
          "<p><code>" + cli::markup(scenario.file) + "</code>: " + cli::markup(seeds_line(results) + idle) +
-         "</p>\n<p>" + phrases + "</p>\n";
+         "</p>\n<p>" + lines + "</p>\n";
 }
 
 }  // namespace

@@ -110,6 +110,14 @@ TEST_F(CommandLine, ACountOfOneHasASingularNoun) {
     EXPECT_THAT(text, Not(HasSubstr(wrong)));
 }
 
+TEST_F(CommandLine, ThePageShowsTheExitCodesOfEachCommandOnALineOfTheirOwn) {
+  write("two.json", R"({"raftsim": 1, "name": "two", "workload": [
+    {"command": "lockctl run a -- sleep 1"}, {"command": "lockctl run b -- sleep 1"}]})");
+  const auto page = shell("raftsim run two.json --seeds 1 --report out >log && cat out/index.html");
+  for (const std::string name : {"a", "b"})
+    EXPECT_THAT(page, HasSubstr("<br>exit codes of `lockctl run " + name));
+}
+
 TEST_F(CommandLine, AScenarioForWhichTheBudgetHadNoTimeDoesNotPass) {
   const auto text = shell(
       "sed '0,/\"name\": *\"/s//&second-/' passing.json >second.json; "

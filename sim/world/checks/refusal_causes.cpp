@@ -36,6 +36,11 @@ bool has_other_limits(const Scenario& scenario, const Deployment& deployment) {
          has_order(scenario, [](const Order& order) { return order.kind == Order::Kind::configure; });
 }
 
+// A server takes counters of 2^48 or more for those of a restored cluster, and these may rise that high.
+bool starts_near_an_epoch(const Scenario& scenario) {
+  return std::max(scenario.start.token, scenario.start.revision) > std::uint64_t{1} << 47;
+}
+
 const char* lack_unless(bool has_cause, const char* lack) {
   return has_cause ? nullptr : lack;
 }
@@ -51,8 +56,10 @@ const char* missing_cause(const lock::Refused& refused, Place client, const RunC
     case disk_full:
     case server_disk_full:
       return lack_unless(has_had_full_disk(scenario, deployment), "no disk has been full");
-    case grace_period:
     case paced:
+      if (starts_near_an_epoch(scenario)) return nullptr;
+      [[fallthrough]];
+    case grace_period:
       return lack_unless(world.was_replaced || scenario.safe_start,
                          "the cluster was not recovered or restored");
     case grants_suspended:

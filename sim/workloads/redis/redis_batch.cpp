@@ -48,6 +48,16 @@ constexpr const char* kEncodingScripts[] = {
 
 constexpr const char* kOddArguments[] = {"", "x", "-1", "1.5", "nan", "99999999999999999999"};
 
+// ARM adds a fraction to a number of 19 digits with another result than x86-64, and so would give a seed
+// another digest.
+void drop_inexact_sums(std::vector<observed::Arguments>& batch) {
+  const auto is_large = [](const std::string& text) {
+    return text.size() >= 19 && text.find_first_not_of("0123456789") == std::string::npos;
+  };
+  if (std::ranges::any_of(batch, [&](const auto& command) { return std::ranges::any_of(command, is_large); }))
+    std::erase_if(batch, [](const auto& command) { return command.front().ends_with("BYFLOAT"); });
+}
+
 std::vector<observed::Arguments> draw_batch(RedisRequests& requests, RandomStream& random) {
   const auto size = static_cast<std::size_t>(random.between(3, 6));
   std::vector<observed::Arguments> batch;
@@ -67,6 +77,7 @@ std::vector<observed::Arguments> draw_batch(RedisRequests& requests, RandomStrea
         random.chance(300'000))
       argument = kOddArguments[random.below(std::size(kOddArguments))];
   }
+  drop_inexact_sums(batch);
   return batch;
 }
 

@@ -52,7 +52,7 @@ std::string scenario_heading(const sim::Results& results) {
   const auto& scenario = results.scenario;
   std::string lines, idle;
   for (const auto& line : figure_lines(results.summary.figures))
-    lines += (lines.empty() ? "" : "<br>") + cli::markup(line);
+    lines += (lines.empty() ? "" : "<br/>") + cli::markup(line);
   for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
     idle += (idle.empty() ? "; faults never injected: " : ", ") + path + results.summary.explain_idle(path);
   return "<h3 id=\"s-" + cli::markup(scenario.name) + "\">" + cli::markup(scenario.name) + "</h3>\n" +

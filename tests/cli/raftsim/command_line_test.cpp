@@ -115,7 +115,7 @@ TEST_F(CommandLine, ThePageShowsTheExitCodesOfEachCommandOnALineOfTheirOwn) {
     {"command": "lockctl run a -- sleep 1"}, {"command": "lockctl run b -- sleep 1"}]})");
   const auto page = shell("raftsim run two.json --seeds 1 --report out >log && cat out/index.html");
   for (const std::string name : {"a", "b"})
-    EXPECT_THAT(page, HasSubstr("<br>exit codes of `lockctl run " + name));
+    EXPECT_THAT(page, HasSubstr("<br/>exit codes of `lockctl run " + name));
 }
 
 TEST_F(CommandLine, AScenarioForWhichTheBudgetHadNoTimeDoesNotPass) {

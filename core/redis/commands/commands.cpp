@@ -29,7 +29,10 @@ const std::map<std::string, const Command*>& all_commands() {
 base::Variant<std::chrono::milliseconds, Reply> parse_timeout(const std::string& text) {
   const auto seconds = long_number_of(text);
   if (!seconds) return error("timeout is not a float or out of range");
-  const auto ms = std::ceil(*seconds * 1'000);
+  // Without this factor, the rounding error of a decimal fraction would add 1 ms to some timeouts: to 0.253
+  // on x86-64, and to 0.127 on ARM.
+  constexpr long double kBelowRoundingError = 1 - 0x1p-60L;
+  const auto ms = std::ceil(*seconds * 1'000 * kBelowRoundingError);
   if (ms < 0) return error("timeout is negative");
   if (ms >= 0x1p63L) return error("timeout is out of range");
   // Timers count nanoseconds in 64 bits. This is 31 years.

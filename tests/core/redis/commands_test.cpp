@@ -29,6 +29,15 @@ TEST(RedisCommands, AcquireALockAndReleaseOnlyTheirOwn) {
   EXPECT_TRUE(keys.all.empty());
 }
 
+TEST(RedisCommands, RoundOnlyFractionsOfAMillisecondUpInATimeout) {
+  const auto timeout = [](const std::string& seconds) {
+    return timeout_of(*find_command("BLPOP"), {"BLPOP", "queue", seconds}).value().count();
+  };
+  for (int ms = 0; ms < 1'000; ++ms) EXPECT_EQ(timeout("0." + std::to_string(1'000 + ms).substr(1)), ms);
+  EXPECT_EQ(timeout("0.2530001"), 254);
+  EXPECT_EQ(timeout("1e-400"), 1);
+}
+
 TEST(RedisCommands, SetWithEveryOption) {
   MemoryKeys keys;
   EXPECT_EQ(keys({"SET", "a", "1", "XX"}), kNone);

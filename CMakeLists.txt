@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(lockd VERSION 0.7.0 DESCRIPTION "A replicated lock service for shell scripts and CI" LANGUAGES CXX)
+project(lockd VERSION 0.8.0 DESCRIPTION "A replicated lock service for shell scripts and CI" LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -3,7 +3,7 @@
 #
 #   tests/bench.sh [DIR...]
 #
-# Each DIR has the lockd and lockctl of another build, such as build/released/0.6.0/bin, which gets its own servers and
+# Each DIR has the lockd and lockctl of another build, such as build/released/0.7.0/bin, which gets its own servers and
 # rows. If any request fails or a server ends, the script fails and prints no table. These variables shorten a run:
 #
 #   ROUNDS=3  SECS=2  WARMUP=1       the rounds, and the measured and the preceding seconds of each row in a round

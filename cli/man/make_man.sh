@@ -7,7 +7,7 @@ version=$($emulator "$program" --version | cut -d' ' -f2)
 
 # The date of the pages. A release sets both values here; a new version fails until it has its date.
 case $version in
-  0.7.0) date=2027-01-05 ;;
+  0.8.0) date=2027-01-09 ;;
   *) echo "$0: no release date for version '$version'; set it in this script" >&2; exit 1 ;;
 esac
 

@@ -331,6 +331,8 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   add_switches(*verb, asked.with);
   verb->add_flag("--no-expect", asked.ignores_expect,
                  "Do not check the limits in `expect`, as in a search for bugs of lockd");
+  verb->add_flag("--no-repeat", asked.skips_repeat,
+                 "Do not run the first seed a second time to check that it is deterministic");
   auto* shard =
       verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
   auto* vary =
@@ -374,7 +376,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
       ->type_name("FILE")
       ->needs(real);
-  verb->add_option("--released", asked.released, "The lockd 0.6.0 executable, for upgrade scenarios")
+  verb->add_option("--released", asked.released, "The lockd 0.7.0 executable, for upgrade scenarios")
       ->type_name("FILE")
       ->needs(real);
   verb->add_option("--until", asked.until, "Heal all faults at this time, such as 20s")

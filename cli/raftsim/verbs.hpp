@@ -33,10 +33,11 @@ struct RunAsked {
   bool swarm = false;
   sim::Switches with;
   bool ignores_expect = false;
+  bool skips_repeat = false;
   Outlets outlets;
   bool real = false;     // against lockd processes
   std::string lockd;     // the program; empty: beside this one, or on PATH
-  std::string released;  // of 0.6.0; empty: there is none
+  std::string released;  // of 0.7.0; empty: there is none
   std::string until;
   bool allow_unplayed = false;
   std::vector<std::string> program;  // the words after `--`

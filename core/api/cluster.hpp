@@ -172,16 +172,13 @@ struct GetBackup {
   std::uint64_t index = 0;  // that of the previous chunk; 0: freeze the applied state
   std::string cursor;       // the `next` of the previous chunk
   base::GroupId group = {};
-  // Without these, a server of 0.6.0 leaves out what an older format cannot hold. Later servers ignore them.
-  bool reads_level_3 = true;
-  bool reads_level_4 = true;
-  bool reads_level_5 = true;
+  static constexpr base::Reserved reserved{};
   bool operator==(const GetBackup&) const = default;
   using Replies = OneOf<struct BackupPiece>;
   static constexpr Traits kTraits{.has_small_reply = true};
   static constexpr base::Tag kTag{10, "get_backup", base::kLevelSecond};
-  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reads_level_3), IGNORABLE_SINCE(4, reads_level_4),
-         IGNORABLE_SINCE(5, reads_level_5));
+  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reserved), IGNORABLE_SINCE(4, reserved),
+         IGNORABLE_SINCE(5, reserved));
 };
 struct BackupSource {
   std::uint64_t cluster = 0;

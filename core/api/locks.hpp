@@ -61,8 +61,8 @@ inline constexpr std::size_t kOriginBytesMax = 256;
 inline constexpr std::size_t kOwnerBytesMax = 256;
 
 // As the lease of an Acquire or a Renew, this asks for the longest that the cluster allows: `ttl_max` if that
-// differs from its default, and otherwise no expiry. Below level 6 it is refused like any lease that is too
-// long. Replies state about this much time for an entry without expiry, and for the block after its break.
+// differs from its default, and otherwise no expiry. Replies state about this much time for an entry without
+// expiry, and for the block after its break.
 inline constexpr Millis kNoExpiry = std::chrono::days(50 * 365);
 // Returns whether the time left in a reply means that there is no expiry. Every real limit is far lower.
 constexpr bool is_endless(Millis left) {
@@ -163,11 +163,11 @@ struct Granted {
 struct Queued {
   std::string holder;
   Millis held_for{0};
-  std::uint64_t ahead = 0;     // waiters before this one
-  bool can_be_passed = false;  // The group accepts Sequenced::passed. Clients of 0.6.0 check that.
+  std::uint64_t ahead = 0;  // waiters before this one
+  static constexpr base::Reserved reserved{};
   bool operator==(const Queued&) const = default;
   static constexpr base::Tag kTag{6, "queued"};
-  FIELDS(holder, held_for, ahead, IGNORABLE_SINCE(5, can_be_passed));
+  FIELDS(holder, held_for, ahead, IGNORABLE_SINCE(5, reserved));
 };
 // The lock is taken and the request does not wait.
 struct Held {

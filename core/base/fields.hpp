@@ -42,6 +42,15 @@
 
 namespace base {
 
+// Takes the place of a flag that a released level has and no program reads any more. It is written as true.
+struct Reserved {
+  void fields(auto& archive) const {
+    bool ignored = true;
+    archive(ignored);
+  }
+  static constexpr const char* kFieldNames = "ignored";
+};
+
 // Identifies an alternative of a variant.
 struct Tag {
   // Precedes the alternative on the wire. A number is never changed or reused. 0: the type is never encoded.

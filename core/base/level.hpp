@@ -21,12 +21,14 @@ inline constexpr Level kLevelThird{3};
 inline constexpr Level kLevelFourth{4};
 // Versions 0.5.0 (a92921a) and 0.6.0 (16838aa) have this level.
 inline constexpr Level kLevelFifth{5};
-// Version 0.7.0 has this level.
+// Version 0.7.0 (ec27239) has this level.
 inline constexpr Level kLevelSixth{6};
-inline constexpr Level kLevelNewest = kLevelSixth;
+// This level is not released yet, so it may still change.
+inline constexpr Level kLevelSeventh{7};
+inline constexpr Level kLevelNewest = kLevelSeventh;
 
 // Every client and server that this program talks to supports this level. A leader raises a lower level to it
 // with its first entry.
-inline constexpr Level kLevelBaseline = kLevelFifth;
+inline constexpr Level kLevelBaseline = kLevelSixth;
 
 }  // namespace base

@@ -6,7 +6,6 @@
 
 #include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
-#include "core/base/parse_integer.hpp"
 #include "core/client/acquire_result.hpp"
 #include "core/holder/detached_hold.hpp"
 
@@ -32,15 +31,6 @@ bool is_period_running(const lock::NameView& view, std::int64_t begins) {
 // Returns true if only the end of the owner's own hold could free the name.
 bool waits_for_itself(const lock::Refused& refused) {
   return refused.code == lock::Code::holds_as_lock || refused.code == lock::Code::holds_as_once;
-}
-
-// A cluster below level 6 has no hold without expiry. Its refusal states the longest lease that it has.
-std::optional<lock::Millis> lease_instead(const lock::Acquire& request, const lock::Refused& refused) {
-  if (request.detached != lock::kNoExpiry || refused.code != lock::Code::bad_lease ||
-      refused.arguments.empty())
-    return std::nullopt;
-  const auto longest = lock::Millis(base::parse_integer<std::int64_t>(refused.arguments.back()).value_or(0));
-  return longest.count() > 0 && !lock::is_endless(longest) ? std::optional(longest) : std::nullopt;
 }
 
 }  // namespace
@@ -171,11 +161,6 @@ void Acquisition::on_finished(const client::Finished& finished) {
   // The cluster keeps fewer replies than the client expects. The next request acknowledges some.
   const auto* refused = reply_as<lock::Refused>(finished.outcome);
   if (refused && refused->code == lock::Code::too_many_replies && !interrupted_) return attempt();
-  if (const auto longest = refused && acquire() ? lease_instead(*acquire(), *refused) : std::nullopt;
-      longest && !interrupted_) {
-    base::get<lock::Acquire>(request_).detached = longest;
-    return attempt();
-  }
   // A suspended server must not look like a lock that is held.
   if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
     result_.outcome = lock::Reply(*timed_out->why);

@@ -7,7 +7,7 @@
 namespace holder {
 namespace {
 
-// Below level 6, a waiter without --preempt may be ahead in the queue, and then becomes the next holder.
+// A waiter that is not replaced, such as one for a pool, may become the next holder.
 constexpr Duration kPreemptionInterval = std::chrono::milliseconds(500);
 
 }  // namespace

@@ -60,8 +60,8 @@ base::Result<ServerHello> decode_server_hello(std::string_view bytes) {
   if (hello->newest >= base::kLevelBaseline)
     return read_hello<ServerHello>(bytes, "a server", std::min(hello->newest, base::kLevelNewest));
   return base::Error{
-      "the server runs a lockd older than 0.5.0; stop all servers of the cluster, upgrade them, and start "
-      "them again",
+      "the server runs a lockd older than 0.7.0; upgrade the servers to 0.7.0 first, or stop all servers of "
+      "the cluster, upgrade them, and start them again",
       base::ErrorCode::too_old};
 }
 

@@ -18,7 +18,7 @@ target_link_options(lockd_client PRIVATE LINKER:--version-script=${CMAKE_CURRENT
 if(NOT LOCKD_SANITIZE)
   target_link_options(lockd_client PRIVATE LINKER:-z,defs)
 endif()
-# The soname stays the same, so that programs that were linked against 0.6.0 keep working.
+# The soname stays the same, so that programs that were linked against 0.7.0 keep working.
 set_target_properties(lockd_client PROPERTIES OUTPUT_NAME lockd EXPORT_NAME client
   VERSION ${PROJECT_VERSION} SOVERSION 0.2
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)

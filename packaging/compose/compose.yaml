@@ -2,7 +2,7 @@
 name: lockd
 
 x-container: &container
-  image: ${LOCKD_IMAGE:-localhost/lockd:0.7.0}
+  image: ${LOCKD_IMAGE:-localhost/lockd:0.8.0}
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

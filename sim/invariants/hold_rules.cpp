@@ -357,8 +357,7 @@ Wrong judge_grant(const Transition& step, const lock::Answer& answer, Token toke
 
 // Returns whether the request must replace the waiters for its names.
 bool preempts(const Transition& step, const lock::Acquire& request) {
-  if (request.queueing != lock::Queueing(lock::Newest{true}) || !request.wait || request.any > 0 ||
-      step.before.level() < base::kLevelSixth)
+  if (request.queueing != lock::Queueing(lock::Newest{true}) || !request.wait || request.any > 0)
     return false;
   const auto* session = row_of(step.after.sessions(), step.request()->session);
   const PermissionRules rules(step.before.policy().state());
@@ -399,7 +398,7 @@ Wrong judge_loan(const Transition& step, const lock::Answer& answer, const lock:
   const Hold* hold = row_of(step.after.holds(), granted.token);
   const HoldEntry* entry = find_entry(hold, answer.session, answer.sequence);
   const auto* session = row_of(step.after.sessions(), answer.session);
-  if (entry == nullptr || session == nullptr || step.before.level() < base::kLevelSixth) return std::nullopt;
+  if (entry == nullptr || session == nullptr) return std::nullopt;
   for (const auto& wanted : entry->locks) {
     const bool is_member = !granted.names.empty() && base::holds_alternative<lock::Exclusive>(wanted.mode);
     if (!is_member && !base::holds_alternative<lock::Counted>(wanted.mode)) continue;

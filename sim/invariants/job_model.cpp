@@ -159,7 +159,7 @@ void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Re
   if (stop && stop->reason == lock::StopReason::not_started) code = stop->code == 0 ? 1 : stop->code;
   const bool is_overlong =
       end.reason == lock::EndReason::over_max || (stop && stop->reason == lock::StopReason::overlong);
-  if (is_overlong && step.before.level() >= base::kLevelSixth) code = lock::kOverlongCode;
+  if (is_overlong) code = lock::kOverlongCode;
   const auto earlier = job->result;
   finish(*job, code);
   // A rerun without a result leaves the earlier one.

@@ -93,8 +93,7 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
   if (after.last_success != before.last_success && !(finish && finish->code == 0) &&
       !(report && report->code == 0))
     return name + " has a new last success without one";
-  if (step.before.level() >= base::kLevelSixth &&
-      lock::have_other_zones(before.period.schedule, after.period.schedule))
+  if (lock::have_other_zones(before.period.schedule, after.period.schedule))
     return name + " has run in two time zones";
   const auto* run = before.running();
   const auto* was = run ? entry_of(before, run->period_begins) : nullptr;

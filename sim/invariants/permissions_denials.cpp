@@ -155,8 +155,7 @@ Permissions::Denial Permissions::denial_for_operation(const std::string& account
     return denial_for_keys(account, *transaction);
   auto need = need_of(operation);
   const auto* broken = base::get_if<lock::Break>(&operation);
-  if (broken && before.level() >= base::kLevelSixth)
-    std::ranges::copy(names_ended_by(*broken, before), std::back_inserter(need.names));
+  if (broken) std::ranges::copy(names_ended_by(*broken, before), std::back_inserter(need.names));
   for (const auto& name : need.names) {
     if (auto denial = lacks(account, need.right, name); !denial.why.empty()) return denial;
   }
@@ -168,7 +167,7 @@ bool Permissions::meets_protected_waiter(const std::string& account, const lock:
                                          const lock::Machine& before) const {
   const auto* acquire = base::get_if<lock::Acquire>(&operation);
   if (!acquire || acquire->queueing != lock::Queueing(lock::Newest{true}) || !acquire->wait ||
-      acquire->any > 0 || before.level() < base::kLevelSixth)
+      acquire->any > 0)
     return false;
   const auto is_protected = [&](const lock::Wanted& wanted) {
     return !rules_->may(account, lock::Right::break_holds, wanted.name);

@@ -57,8 +57,9 @@ base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string
   if (!said.starts_with("lockd "))
     return base::Error{"--lockd " + lockd + ": not a lockd executable: --version printed " +
                        (said.empty() ? "nothing" : "'" + said + "'")};
-  for (const char* old : {"lockd 0.1.", "lockd 0.2.", "lockd 0.3.", "lockd 0.4."}) {
-    if (said.starts_with(old)) return base::Error{lockd + " is " + said + "; use lockd 0.6.0 or later"};
+  for (const char* old :
+       {"lockd 0.1.", "lockd 0.2.", "lockd 0.3.", "lockd 0.4.", "lockd 0.5.", "lockd 0.6."}) {
+    if (said.starts_with(old)) return base::Error{lockd + " is " + said + "; use lockd 0.7.0 or later"};
   }
   return LockdBuild{is_skewed};
 }

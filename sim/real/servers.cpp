@@ -118,7 +118,7 @@ std::vector<std::string> Servers::command(Place place) const {
     words.insert(words.end(), {"--join", others(place)});
   } else {
     // A founder's id is its position in this list.
-    // All founders must agree on the tokens, and 0.6.0 starts them from 1.
+    // The tokens start from 1, as in a simulated cluster.
     words.insert(words.end(), {"--members", addresses(), "--cluster", "raftsim", "--clock-tokens=false"});
   }
   if (server.program.holds_level) words.emplace_back("--hold-level");

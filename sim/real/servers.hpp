@@ -23,7 +23,7 @@ namespace real {
 // Each the path of a lockd.
 struct Programs {
   std::string lockd;
-  std::string released;      // 0.6.0; if it is empty, `lockd` runs instead
+  std::string released;      // 0.7.0; if it is empty, `lockd` runs instead
   std::string lockctl = {};  // for command lines
 };
 

@@ -286,7 +286,8 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
   look_at_tuning(scenario, list);
   if (scenario.schedule) list.never("schedule", "its random draws are used, but at different times");
   if (scenario.program.newest < base::kLevelNewest && !released)
-    list.never("cluster.program", "requires lockd 0.6.0; pass it with --released");
+    list.never("cluster.program", "requires lockd 0.7.0; pass it with --released");
+  if (scenario.starts_at_first_level()) list.never("cluster.old_log", "no supported lockd writes such a log");
   if (scenario.has_accounts())
     list.never("workload.account",
                "the servers run without certificates, so all clients are unauthenticated");

@@ -80,8 +80,8 @@ void read_seeds(const Field& field, Scenario& scenario) {
 
 void read_cluster(const Field& field, Scenario& scenario) {
   field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones",
-              "cpu", "program", "hold_level", "safe_start", "peer_cpu", "peer_cpu_per_kib", "loops", "groups",
-              "clock_tokens", "config"});
+              "cpu", "program", "hold_level", "old_log", "safe_start", "peer_cpu", "peer_cpu_per_kib",
+              "loops", "groups", "clock_tokens", "config"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
@@ -240,17 +240,18 @@ void check_times(const Field& root, const Scenario& scenario) {
 }
 
 // Clients assume the baseline, so only the simplest of them work at level 1.
-void check_first_level(const Field& hold_level, const Scenario& scenario) {
+void check_first_level(const Field& old_log, const Scenario& scenario) {
   static const std::vector<std::string> kSimple = {"idle", "locks", "reader", "register", "status"};
   const auto is_simple = [](const Workload& load) {
     return std::ranges::count(kSimple, load.tuning.program) > 0;
   };
+  if (scenario.program.newest != base::kLevelBaseline)
+    return old_log.fail("needs servers of the older version; write \"program\": 6, and no 'safe_start'");
   if (std::ranges::all_of(scenario.workload, is_simple) && !scenario.has_accounts() && !scenario.has_strays())
     return;
-  hold_level.fail(
-      "keeps program 5 at feature level 1, which allows only the workloads idle, locks, reader, register and "
-      "status, without accounts or servers outside of the cluster; remove 'hold_level', or write "
-      "\"program\": 6");
+  old_log.fail(
+      "allows only the workloads idle, locks, reader, register and status, without accounts or servers "
+      "outside of the cluster");
 }
 
 // The list of members is fixed: it has all machines, at their first addresses.
@@ -430,9 +431,11 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
     return order && order->program;
   });
   if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelBaseline;
-  if (scenario.program.newest == base::kLevelBaseline && scenario.program.holds_level) {
+  if (const auto f = cluster ? cluster->find("old_log") : std::nullopt) {
+    f->only_true();
+    scenario.program.holds_level = true;
     scenario.program.level_min = base::kLevelFirst;
-    check_first_level(*cluster->find("hold_level"), scenario);
+    check_first_level(*f, scenario);
   }
   if (scenario.safe_start) check_safe_start(*cluster->find("safe_start"), scenario);
   if (const auto f = root.find("timeline")) check_mistakes(*f, scenario);

@@ -239,7 +239,7 @@ struct Scenario {
   std::string varied;                 // PATH=VALUE, if --vary has changed the file's text
 
   std::uint32_t machines() const { return servers + joiners; }
-  // Returns whether the servers begin as 0.6.0 with --hold-level, and so write a log of level 1.
+  // Returns whether the servers write a log of level 1 until they are upgraded.
   bool starts_at_first_level() const { return program.level_min == base::kLevelFirst; }
   // What the client of this number (from 1) does: without work of its own, what the first program says.
   const Workload& workload_of(std::uint32_t client) const;

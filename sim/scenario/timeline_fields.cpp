@@ -502,7 +502,7 @@ base::Level read_level(const Field& field) {
   for (std::int64_t retired = 1; retired < kOldest; ++retired) {
     if (field.shown() != std::to_string(retired)) continue;
     field.fail("program " + field.shown() + " is no longer simulated; write " + std::to_string(kOldest) +
-               " for lockd 0.6.0, or " + std::to_string(kNewest) + " for this version");
+               " for lockd 0.7.0, or " + std::to_string(kNewest) + " for this version");
     return base::kLevelBaseline;
   }
   return base::Level(static_cast<std::uint64_t>(field.integer(kOldest, kNewest)));

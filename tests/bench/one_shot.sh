@@ -3,7 +3,7 @@
 #
 #   tests/bench/one_shot.sh [ROUNDS] [DIR...]     ROUNDS=60, ONLY="lockd etcd redis"
 #
-# Each DIR has the lockd and lockctl of another build, such as build/released/0.6.0/bin, which gets its own servers and
+# Each DIR has the lockd and lockctl of another build, such as build/released/0.7.0/bin, which gets its own servers and
 # rows. The Redis row is a typical scripted lock: SET NX PX, the command, and compare-and-delete by EVAL. Every lock
 # except those of flock and Redis is durable on a majority of three servers before the command starts.
 . "$(dirname "$0")/systems.sh"

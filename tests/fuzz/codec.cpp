@@ -1,6 +1,8 @@
 
 #include "core/wire/peer/codec.hpp"
 
+#include <algorithm>
+
 #include "core/state/snapshot/message_codec.hpp"
 #include "core/wire/frame.hpp"
 #include "core/wire/peer/relay.hpp"
@@ -33,12 +35,30 @@ auto with_messages(std::string_view bytes, base::Level level) {
   return decode(lock::kMessageCodec, bytes, level);
 }
 
+template <class T>
+int reserved_flags(const T&) {
+  return 0;
+}
+int reserved_flags(const wire::ClientRequest& request) {
+  return lock::query_in<lock::GetBackup>(request.request) != nullptr ? 3 : 0;
+}
+int reserved_flags(const wire::ServerReply& reply) {
+  return base::holds_alternative<lock::Queued>(reply.reply) ? 1 : 0;
+}
+
+// A reserved flag that was read as false is written as true. No other byte may differ.
+bool is_rewritten(std::string_view read, std::string_view written, int reserved) {
+  return std::ranges::equal(read, written, [&](char before, char after) {
+    return before == after || (before == 0 && after == 1 && reserved-- > 0);
+  });
+}
+
 template <auto decode>
 bool at_each_level(std::string_view bytes) {
   bool is_accepted = false;
   for (auto level = base::kLevelFirst; level <= base::kLevelNewest; level = level.next()) {
     const auto decoded = decode(bytes, level);
-    if (decoded.ok()) CHECK(encode_at(decoded.value(), level) == bytes);
+    if (decoded.ok()) CHECK(is_rewritten(bytes, encode_at(decoded.value(), level), reserved_flags(decoded.value())));
     is_accepted |= decoded.ok();
   }
   return is_accepted;

@@ -14,9 +14,15 @@ test_name=library
 way=$1 build=$(readlink -f "$2") cache=${XDG_CACHE_HOME:-$HOME/.cache}
 PATH=$build:$PATH
 require test lockd lockctl cmake ninja git nm
-rm -rf "$build/tests/library-$way"
-mkdir -p "$build/tests/library-$way/project"
-set_up "$build/tests/library-$way"
+# ccache finds the objects of a fetched library only in the same directory.
+if [ "$way" = fetched ]; then
+  rm -rf "$build/tests/library-fetched"
+  mkdir -p "$build/tests/library-fetched"
+  set_up "$build/tests/library-fetched"
+else
+  set_up
+fi
+mkdir "$directory/project"
 cd "$directory"
 
 cp "$root"/tests/library/{CMakeLists.txt,checks.cpp} project
@@ -52,18 +58,18 @@ run_checks() {
   unset LOCKD_ENDPOINTS
 }
 
-# A program that was compiled with the header of 0.6.0 finds the lock `taken` held.
+# A program that was compiled with the header of 0.7.0 finds the lock `taken` held.
 run_released_program() {
   LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 1 --dir .)
   export LOCKD_ENDPOINTS
   lockctl acquire -t 1h taken >/dev/null
   mkdir -p released/lockd
-  cp "$root/tests/released/16838aa/client.hpp.txt" released/lockd/client.hpp
+  cp "$root/tests/released/ec27239/client.hpp.txt" released/lockd/client.hpp
   c++ -std=c++20 -Ireleased "$root/tests/library/released_program.cpp" -o released/program "$1" \
     -Wl,-rpath,"$(dirname "$1")"
   [ "$(LOCKD_NS='' released/program taken | paste -sd,)" = 'not held,held,held,held' ] ||
-    die 1 "the program of 0.6.0 fails"
-  echo "ok      a program with the header of 0.6.0 runs"
+    die 1 "the program of 0.7.0 fails"
+  echo "ok      a program with the header of 0.7.0 runs"
   lockctl -q dev down
   unset LOCKD_ENDPOINTS
 }
@@ -86,11 +92,11 @@ run_with_certificates() {
 
 check_installed() {
   cmake --install "$build" --prefix "$directory/prefix" >/dev/null
-  # A program that was compiled with the header of 0.6.0 finds the library, and every symbol that it can use.
+  # A program that was compiled with the header of 0.7.0 finds the library, and every symbol that it can use.
   released=$(find prefix -name liblockd.so.0.2)
   nm -D --defined-only "$released" | awk '{print $3}' >symbols
-  missing=$(grep -vxFf symbols "$root/tests/released/16838aa/liblockd.symbols") || [ $? = 1 ]
-  [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of 0.6.0: $missing"; exit 1; }
+  missing=$(grep -vxFf symbols "$root/tests/released/ec27239/liblockd.symbols") || [ $? = 1 ]
+  [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of 0.7.0: $missing"; exit 1; }
   built installed -DCMAKE_PREFIX_PATH="$directory/prefix"
   run_checks installed
   run_released_program "$directory/$released"

@@ -1,4 +1,4 @@
-// Is compiled with the header of 0.6.0, and runs with the current library. It uses every entry point
+// Is compiled with the header of 0.7.0, and runs with the current library. It uses every entry point
 // that takes options, and prints whether it got NAME, and then further locks. Usage: released_program NAME
 #include <future>
 #include <iostream>

@@ -2,7 +2,7 @@
 # Tests the packages in a Debian container with systemd: installation, upgrade under load, removal and purge. Nothing
 # outside the container is installed, configured or started.
 #
-#   tests/packaging/service.sh PACKAGES RELEASED    the folder of ./dev package, and the programs of 0.6.0
+#   tests/packaging/service.sh PACKAGES RELEASED    the folder of ./dev package, and the programs of 0.7.0
 #
 # Exit status: 0 everything matches docs/operations.md, 1 something does not or a download has failed, 69 a program is
 # missing, 77 skipped because this user or kernel may not run a container.
@@ -17,16 +17,16 @@ deb=$(cd "$packages" && echo lockd_*.deb)
 dpkg-deb -R "$packages/$deb" "$directory/later"
 sed -i 's/^Version: .*/&+later/' "$directory/later/DEBIAN/control"
 dpkg-deb --root-owner-group -b "$directory/later" "$directory/packages/later.deb" >/dev/null
-# The package of 0.6.0 is put together from its programs and its files in the Git history.
-released=$(readlink -f "${2:?the folder with the programs of 0.6.0}") old=$directory/released
-commit=16838aa
+# The package of 0.7.0 is put together from its programs and its files in the Git history.
+released=$(readlink -f "${2:?the folder with the programs of 0.7.0}") old=$directory/released
+commit=ec27239
 dpkg-deb -R "$packages/$deb" "$old"
 rm -r "$old/usr/share/lockd" "$old/DEBIAN/md5sums"
 mkdir -p "$old/etc/lockd"
 for file in debian/{conffiles,postinst,postrm,prerm}:DEBIAN lockd.toml:etc/lockd lockd.service:lib/systemd/system; do
   git show "$commit:packaging/${file%:*}" >"$old/${file#*:}/$(basename "${file%:*}")"
 done
-sed -i 's/^Version: .*/Version: 0.6.0/' "$old/DEBIAN/control"
+sed -i 's/^Version: .*/Version: 0.7.0/' "$old/DEBIAN/control"
 cp "$released/lockd" "$old/usr/bin"
 cp "$released/lockctl" "$directory/packages/released-lockctl"
 dpkg-deb --root-owner-group -Znone -b "$old" "$directory/packages/released.deb" >/dev/null
@@ -85,10 +85,10 @@ until_so "founds no cluster" 'lockctl health 2>&1 | grep -q "rm /etc/lockd/state
 is_so "and has its lock with the volume" 'systemctl stop lockd && rm -r /var/lib/lockd
   mv /var/lib/unmounted /var/lib/lockd && systemctl start lockd && lockctl status --held held'
 
-say "An upgrade from 0.6.0"
+say "An upgrade from 0.7.0"
 endpoint=127.0.0.1:7101
 is_so "the old package serves a port" 'dpkg -P lockd && dpkg -i /packages/released.deb && lockctl acquire -t 1h held'
-is_so "the new one keeps it for old clients" "dpkg -i /packages/$deb && lockd --version | grep -v ' 0.6.0'
+is_so "the new one keeps it for old clients" "dpkg -i /packages/$deb && lockd --version | grep -v ' 0.7.0'
   setpriv --reuid nobody --regid nogroup --clear-groups /packages/released-lockctl run deploy -- true
   lockctl status --held held"
 holds "and records that the cluster exists" test -e /etc/lockd/state/founded

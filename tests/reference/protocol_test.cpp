@@ -56,13 +56,13 @@ std::string example_exchange() {
   const wire::ServerHello hello{.cluster = base::ClusterId(5),
                                 .node = NodeId(1),
                                 .newest = base::kLevelNewest,
-                                .version = "0.7.0",
+                                .version = "0.8.0",
                                 .members = {"a:7101"},
                                 .is_lone = true};
 
   text +=
       dump("client: hello without an access key", FrameType::client_hello, wire::encode(wire::ClientHello{}));
-  text += dump(R"(server: hello, cluster 5, server 1, version "0.7.0", members ["a:7101"])",
+  text += dump(R"(server: hello, cluster 5, server 1, version "0.8.0", members ["a:7101"])",
                FrameType::server_hello, wire::encode(hello));
   request(R"(call 1, OpenSession, ttl 10 s, who "me")", OpenSession{Millis(10'000), "me"});
   reply("SessionOpened, session 7, lease from 1000 to 11000", SessionOpened{session, lease});

@@ -106,6 +106,7 @@ class Schema {
   }
 
   static std::string type_of(bool*) { return "bool"; }
+  static std::string type_of(const base::Reserved*) { return "bool"; }
   static std::string type_of(std::uint8_t*) { return "u8"; }
   static std::string type_of(lock::Rights*) { return "u8"; }
   static std::string type_of(std::uint32_t*) { return "uint32"; }

@@ -4,12 +4,13 @@
 #
 #   tests/released/build.sh VERSION      does nothing if the programs are there already
 #   tests/released/build.sh --unpack     every release that has an archive; builds none
+#   tests/released/build.sh --last       prints the commit of the last release, and fetches it if necessary
 #
 # Exit status: 0 done, 1 unpacking, fetching or building failed, 64 wrong arguments.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 
-versions=(0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0)
+versions=(0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0)
 declare -A commits=(
   [0.1.0]=83c91c08dc668fde391d824d70da02be90de4e81
   [0.2.0]=c2c429b2dcfdde236b8d26ee90e564f1f52f3325
@@ -17,6 +18,7 @@ declare -A commits=(
   [0.4.0]=6609a03ce2fdef10e9b8c3fc7ba994adba6053c4
   [0.5.0]=a92921a132e94185dbd7591e54e470274664d4e6
   [0.6.0]=16838aa2315513578c160aa388f5095064f95fd9
+  [0.7.0]=ec272390d1a1c06cfc2a7d2b9f00586e6b38438d
 )
 programs=(lockd lockctl raftsim)
 
@@ -84,6 +86,9 @@ if [[ $# = 1 && $1 = --unpack ]]; then
   for version in "${versions[@]}"; do
     [ ! -e "$(archive_of "$version")" ] || provide "$version"
   done
+elif [[ $# = 1 && $1 = --last ]]; then
+  fetch_commit "${versions[-1]}"
+  echo "${commits[${versions[-1]}]}"
 elif [[ $# = 1 && -n $1 && -n ${commits[$1]:-} ]]; then
   provide "$1"
 else

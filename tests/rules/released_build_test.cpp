@@ -37,8 +37,9 @@ TEST_F(ReleasedBuild, RefusesAnythingButOneReleasedVersion) {
   for (const char* arguments : {"", "''", "0.9.0", "83c91c0", "'*'", "0.1.0 0.2.0"}) {
     const auto [status, output] = build(arguments);
     EXPECT_EQ(status, 64) << arguments;
-    EXPECT_THAT(output, testing::StartsWith(
-                            "released: expected one released version (0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0)"));
+    EXPECT_THAT(output,
+                testing::StartsWith(
+                    "released: expected one released version (0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0)"));
   }
   EXPECT_FALSE(has(""));
 }

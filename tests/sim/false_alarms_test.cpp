@@ -100,7 +100,7 @@ TEST(NoFalseAlarm, ForTheGracePeriodOfASecondRestore) {
 }
 
 TEST(NoFalseAlarm, ForARestoreOnMachinesWithAnOlderVersion) {
-  EXPECT_EQ(violation_of(R"("program": 5)", kLocks,
+  EXPECT_EQ(violation_of(R"("program": 6)", kLocks,
                          R"({"at": "1500ms", "do": "backup"}, {"at": "2999ms", "do": "restore"},
       {"at": "3s", "do": "heal"})"),
             "");

@@ -75,6 +75,8 @@ struct Walk {
     void one(const Member& member) {
       if constexpr (requires { member(); }) {
         member();
+      } else if constexpr (std::is_same_v<Member, base::Reserved>) {
+        ++next;
       } else {
         static const T kDefault{};
         const auto offset = reinterpret_cast<const char*>(&member) - reinterpret_cast<const char*>(&value);

@@ -80,8 +80,8 @@ TEST(StepEffects, OfAnOldCopyNeedItToBePutBack) {
 
 TEST(StepEffects, OfAnUpgradeNeedAnotherProgram) {
   const std::string step = R"({"at": "1s", "do": "upgrade", "for": "100ms"})";
-  EXPECT_THAT(obstacles_of(step, "", R"({"program": 6})"), has_only("timeline[0]", "that program already"));
-  EXPECT_THAT(obstacles_of(step, "", R"({"program": 5})"), testing::IsEmpty());
+  EXPECT_THAT(obstacles_of(step, "", R"({"program": 7})"), has_only("timeline[0]", "that program already"));
+  EXPECT_THAT(obstacles_of(step, "", R"({"program": 6})"), testing::IsEmpty());
 }
 
 TEST(StepEffects, OfAPermanentCrashIncludeAServerThatIsDownAlready) {

@@ -115,7 +115,7 @@ TEST(Switches, ThatCannotApplyAreReported) {
   EXPECT_THAT(switches_of(scenario, 1), ElementsAre("sqlite"));
   EXPECT_THAT(switches_not_applied(scenario), ElementsAre("members: the scenario has a permanent fault"));
   EXPECT_THAT(
-      scenario_error(scenario_with(R"(, "cluster": {"program": 5, "hold_level": true}, "with": ["groups"])")),
+      scenario_error(scenario_with(R"(, "cluster": {"program": 6, "old_log": true}, "with": ["groups"])")),
       HasSubstr("the switch 'groups' cannot apply: the scenario starts at feature level 1"));
   EXPECT_THAT(scenario_error(scenario_with(R"(, "schedule": {"seed": 1}, "with": "swarm")")),
               HasSubstr("cannot be combined with 'schedule'"));

@@ -91,31 +91,32 @@ TEST(TimelineFields, AnUpgradeBeginsWithTheBaselineUnlessTheClusterSaysOtherwise
   ASSERT_TRUE(upgraded.ok()) << upgraded.error();
   EXPECT_EQ(upgraded->program, InstalledProgram{base::kLevelBaseline});
   const auto back =
-      parse(R"("cluster": {"program": 6}, "timeline": [{"at": "1s", "do": "upgrade", "program": 5}])");
+      parse(R"("cluster": {"program": 7}, "timeline": [{"at": "1s", "do": "upgrade", "program": 6}])");
   ASSERT_TRUE(back.ok()) << back.error();
   EXPECT_EQ(back->program.newest, base::kLevelNewest);
-  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 7}])").find("from 5 to 6"),
+  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 8}])").find("from 6 to 7"),
             std::string::npos);
 }
 
 TEST(TimelineFields, AProgramBelowTheBaselineIsRefusedWithItsReplacement) {
-  for (const char* fields : {R"("cluster": {"program": 1})", R"("cluster": {"program": 4})",
+  for (const char* fields : {R"("cluster": {"program": 1})", R"("cluster": {"program": 5})",
                              R"("timeline": [{"at": "1s", "do": "upgrade", "program": 2}])"})
-    EXPECT_NE(world_error(fields).find("write 5 for lockd 0.6.0, or 6"), std::string::npos) << fields;
+    EXPECT_NE(world_error(fields).find("write 6 for lockd 0.7.0, or 7"), std::string::npos) << fields;
 }
 
-TEST(TimelineFields, OnlyProgram5WithHoldLevelStartsAtLevel1) {
+TEST(TimelineFields, OnlyAnOldLogStartsAtLevel1) {
   const auto is_at_first_level = [](const std::string& cluster) {
     return parse(R"("cluster": )" + cluster).value().starts_at_first_level();
   };
-  EXPECT_TRUE(is_at_first_level(R"({"program": 5, "hold_level": true})"));
-  EXPECT_FALSE(is_at_first_level(R"({"program": 5})"));
-  EXPECT_FALSE(is_at_first_level(R"({"hold_level": true})"));
-  EXPECT_FALSE(is_at_first_level(R"({"program": 5, "hold_level": true, "safe_start": true})"));
+  EXPECT_TRUE(is_at_first_level(R"({"program": 6, "old_log": true})"));
+  EXPECT_FALSE(is_at_first_level(R"({"program": 6, "hold_level": true})"));
+  for (const char* fields : {R"("cluster": {"old_log": true})",
+                             R"("cluster": {"program": 6, "old_log": true, "safe_start": true})"})
+    EXPECT_NE(world_error(fields).find("needs servers of the older version"), std::string::npos) << fields;
   const auto redis = parse_scenario(R"({"raftsim": 1, "name": "x", "workload": [{"program": "redis"}],
-      "cluster": {"program": 5, "hold_level": true}})", "x.json");
+      "cluster": {"program": 6, "old_log": true}})", "x.json");
   ASSERT_FALSE(redis.ok());
-  EXPECT_NE(redis.error().find("keeps program 5 at feature level 1"), std::string::npos);
+  EXPECT_NE(redis.error().find("allows only the workloads"), std::string::npos);
 }
 
 TEST(TimelineFields, AFaultThatIsNeverHealedHasNoEnd) {

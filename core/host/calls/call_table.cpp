@@ -49,7 +49,7 @@ bool is_client_too_old(const Call& call) {
 
 // Every old client shows the text of this code as it is.
 lock::Refused refuse_old_client() {
-  return refusal(lock::Code::other, "this client is older than 0.5.0, and lockd " LOCKD_VERSION
+  return refusal(lock::Code::other, "this client is older than 0.7.0, and lockd " LOCKD_VERSION
                                     " does not serve it; upgrade the client");
 }
 

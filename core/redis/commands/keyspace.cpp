@@ -26,10 +26,9 @@ Reply keys_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto parsed = scan_options(args, 1);
   if (const auto* invalid = base::get_if<Reply>(&parsed)) return *invalid;
   const auto& options = base::get<ScanOptions>(parsed);
-  // Cursor 0 has returned all keys, so any other cursor finds none. With a type, a server of 0.6.0 returns
-  // pages, so an iteration that began there gets all keys; SCAN may repeat a key.
-  const bool is_finished = options.cursor != 0 && !options.type;
-  return {Array{{{"0"}, texts(is_finished ? Arguments() : names_like(keys, options.pattern, options.type))}}};
+  // Cursor 0 has returned all keys, so any other cursor finds none.
+  return {Array{
+      {{"0"}, texts(options.cursor != 0 ? Arguments() : names_like(keys, options.pattern, options.type))}}};
 }
 
 Reply keys_count(TransactionBuffer& keys, const Arguments&, const Timing&) {

@@ -54,8 +54,7 @@ Obstacle obstacle_of(const State& state, const Waiting& request, LogTime now) {
 
 Queued queued(const State& state, const Waiting& request, LogTime now) {
   Obstacle obstacle = obstacle_of(state, request, now);
-  return Queued{std::move(obstacle.holder), obstacle.held_for, obstacle.ahead,
-                state.head.rules().passes_waiters};
+  return Queued{std::move(obstacle.holder), obstacle.held_for, obstacle.ahead};
 }
 
 LogTime blocked_until(const State& state, const LockState& lock) {

@@ -20,7 +20,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           initContainers:
             - name: copy-lockctl
-              image: localhost/lockd:0.7.0
+              image: localhost/lockd:0.8.0
               command: [cp, /usr/bin/lockctl, /opt/lockd/]
               securityContext: &restricted
                 readOnlyRootFilesystem: true

@@ -16,7 +16,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: recover
-          image: localhost/lockd:0.7.0
+          image: localhost/lockd:0.8.0
           args: [recover, --data, /var/lib/lockd/data, --yes]
           securityContext:
             readOnlyRootFilesystem: true

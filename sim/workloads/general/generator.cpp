@@ -453,9 +453,7 @@ void Generator::fill(lock::Watch& request) {
 }
 
 void Generator::fill(lock::GetBackup& request) {
-  auto& [index, cursor, group, reads_level_3, reads_level_4, reads_level_5] = request;
-  reads_level_3 = percent(50);
-  reads_level_5 = reads_level_4 = reads_level_3 && percent(50);
+  auto& [index, cursor, group] = request;
   group = base::GroupId(random_.below(memory_.other_groups + 1));
   if (!percent(Feature::extremes, 30)) return;
   if (percent(50)) return void(group = kAbsentGroup);

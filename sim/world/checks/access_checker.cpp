@@ -49,15 +49,6 @@ lock::Command as_routed(lock::Command command) {
   return command;
 }
 
-// Returns the command as a log below level 6 stores it.
-lock::Command without_sixth_level(lock::Command command) {
-  auto* sequenced = base::get_if<lock::Sequenced>(&command);
-  auto* acquire = sequenced != nullptr ? base::get_if<lock::Acquire>(&sequenced->operation) : nullptr;
-  if (acquire != nullptr && base::holds_alternative<lock::Newest>(acquire->queueing))
-    acquire->queueing = lock::Newest{};
-  return command;
-}
-
 // Returns the sender of a command that a client composes in full. A server composes the others.
 const lock::Identity* client_of(const lock::Command& command) {
   return base::visit(
@@ -104,10 +95,8 @@ void AccessChecker::on_request(ConnectionNumber from, const wire::Frame& frame, 
   const auto request = wire::decode_request(frame.payload, frame.level);
   if (!request.ok()) return;
   if (const auto command = command_of(request->request)) {
-    for (const auto& stored : {*command, without_sixth_level(*command)}) {
-      submitted_.insert(encode_signed(by, stored));
-      submitted_.insert(encode_signed(by, as_routed(stored)));
-    }
+    submitted_.insert(encode_signed(by, *command));
+    submitted_.insert(encode_signed(by, as_routed(*command)));
     // A server reads a group's clock for a request by renewing its session there.
     if (const auto* sequenced = base::get_if<lock::Sequenced>(&*command))
       submitted_.insert(encode_signed(by, lock::KeepAlive{sequenced->session}));

@@ -83,10 +83,6 @@ const char* missing_cause(const lock::Refused& refused, Place client, const RunC
     case too_many_labels:
     case bad_label:
       return nullptr;
-    // A cluster below level 6 has no hold without expiry.
-    case bad_lease:
-      if (has_old_version(scenario) || scenario.starts_at_first_level()) return nullptr;
-      break;
     default:
       break;
   }

@@ -82,7 +82,7 @@ TEST_F(LevelTest, IsNotRaisedByAnOperatorPastAnOlderMember) {
   tell(2, knows(base::kLevelBaseline));
   const auto reply = servers.ask(1, lock::Admin(lock::RaiseLevel{}));
   EXPECT_EQ(reply, lock::Reply(lock::from_released_text(
-                       "the cluster stays at level 5: server 2 (lockd test) knows no higher "
+                       "the cluster stays at level 6: server 2 (lockd test) knows no higher "
                        "one; server 3 is not reached")));
 }
 
@@ -160,7 +160,7 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
   lock::AddMember old{.address = "host4:1", .incarnation = 11, .newest = base::kLevelBaseline};
   const auto refused = servers.ask(1, lock::Admin(old));
   ASSERT_TRUE(is<lock::Refused>(refused));
-  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster is at feature level 6"),
+  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster is at feature level 7"),
             std::string::npos);
   old.newest = kNext;
   EXPECT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(old))));

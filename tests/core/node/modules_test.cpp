@@ -235,7 +235,7 @@ TEST_F(NodeModule, DiskMonitorNeedsAnExtraQuarterToCallAFullDiskFree) {
 TEST_F(NodeModule, LevelsForgetAnAnnouncementWithItsConnection) {
   node::Levels levels(context);
   const base::NodeId peer(2);
-  levels.on_announced({peer, node::Announcement{base::kLevelBaseline, true, "0.6.0"}});
+  levels.on_announced({peer, node::Announcement{base::kLevelBaseline, true, "0.7.0"}});
   EXPECT_NE(levels.announcement_of(peer), nullptr);
   EXPECT_TRUE(levels.held_by().empty()) << "the peer is not a member";
   levels.on_announced({peer, std::nullopt});

@@ -158,10 +158,10 @@ TEST(RedisArguments, ScanWithATypeFindsEveryKeyThatStaysWhileOthersAreErased) {
   EXPECT_EQ(found, lists);
 }
 
-TEST(RedisArguments, ScanWithATypeSeesPendingChangesAndFinishesAnIterationOfAnOlderServer) {
+TEST(RedisArguments, ScanWithATypeSeesPendingChanges) {
   MemoryKeys keys;
   for (const char* line : {"RPUSH a x", "RPUSH b x", "SET c x"}) keys.line(line);
-  EXPECT_EQ(wire_text(keys.line("SCAN 4711 TYPE list")), "*2 $1 0 *2 $1 a $1 b");
+  EXPECT_EQ(wire_text(keys.line("SCAN 4711 TYPE list")), "*2 $1 0 *0");
   const auto replies =
       keys.exec({{"DBSIZE"}, {"SET", "a", "x"}, {"RPUSH", "d", "x"}, {"SCAN", "0", "TYPE", "list"}});
   EXPECT_EQ(wire_text(replies.back()), "*2 $1 0 *2 $1 b $1 d");

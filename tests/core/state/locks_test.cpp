@@ -30,8 +30,8 @@ TEST(Lock, QueuesWhoWaitsAndTellsThePlace) {
   const auto holder = world.open(Millis(10'000), "alice"), b = world.open(), c = world.open();
   world.take(holder, "a");
   world.pass(Millis(700));
-  EXPECT_EQ(world.ask(b, wait_for("a")), Reply(Queued{"alice", Millis(700), 0, true}));
-  EXPECT_EQ(world.ask(c, wait_for("a")), Reply(Queued{"alice", Millis(700), 1, true}));
+  EXPECT_EQ(world.ask(b, wait_for("a")), Reply(Queued{"alice", Millis(700), 0}));
+  EXPECT_EQ(world.ask(c, wait_for("a")), Reply(Queued{"alice", Millis(700), 1}));
   EXPECT_EQ(world.machine.view("a", world.now).waiters, 2u);
 }
 

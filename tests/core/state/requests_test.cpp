@@ -90,10 +90,10 @@ TEST(Retry, OfAWaitingAcquireSeesThePresentQueue) {
   const auto holder = world.open(), first = world.open(), second = world.open();
   world.take(holder, "a");
   world.ask(first, wait_for("a"));
-  EXPECT_EQ(world.ask_as(second, 1, wait_for("a")), Reply(Queued{"someone", Millis(0), 1, true}));
+  EXPECT_EQ(world.ask_as(second, 1, wait_for("a")), Reply(Queued{"someone", Millis(0), 1}));
   world.apply(CloseSession{first});
   world.pass(Millis(300));
-  EXPECT_EQ(world.ask_as(second, 1, wait_for("a")), Reply(Queued{"someone", Millis(300), 0, true}));
+  EXPECT_EQ(world.ask_as(second, 1, wait_for("a")), Reply(Queued{"someone", Millis(300), 0}));
   EXPECT_EQ(world.machine.view("a", world.now).waiters, 1u);
 }
 

@@ -55,7 +55,7 @@ TEST(Waiting, KnowsThePlaceWhileItWaitsAndNothingElse) {
   const auto token = world.take(holder, "a");
   world.ask(waiter, wait_for("a"));
   EXPECT_EQ(world.machine.waiting(waiter, Sequence(1), world.now + Millis(5)),
-            (Queued{"someone", Millis(5), 0, true}));
+            (Queued{"someone", Millis(5), 0}));
   EXPECT_EQ(world.machine.waiting(waiter, Sequence(2), world.now), std::nullopt);
   EXPECT_EQ(world.machine.waiting(SessionId(99), Sequence(1), world.now), std::nullopt);
   world.ask(holder, Release{"a", token});

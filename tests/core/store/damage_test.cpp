@@ -200,7 +200,7 @@ TEST_F(ChangedStore, IsRefusedWhenItHasAnotherFormat) {
   change("PRAGMA user_version = 1");
   EXPECT_EQ(refusal(Store::open(scratch_.folder()), Fault::identity),
             scratch_.folder() +
-                " has storage format 1, but this version reads only 2 to 7; use the version of lockd that "
+                " has storage format 1, but this version reads only 2 to 8; use the version of lockd that "
                 "wrote it, or create a new cluster");
 }
 TEST_F(ChangedStore, IsRefusedWhenItsFormatIsNotThatOfItsLog) {

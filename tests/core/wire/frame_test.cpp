@@ -98,7 +98,7 @@ TEST(FrameReader, KnowsAStrangerByTheFirstByte) {
 }
 
 TEST(FrameReader, NamesTheLevelThatItDoesNotKnow) {
-  EXPECT_EQ(error_for("LKD\x09"), "the remote end uses feature level 9, but this version supports 1 to 6");
+  EXPECT_EQ(error_for("LKD\x09"), "the remote end uses feature level 9, but this version supports 1 to 7");
   EXPECT_EQ(error_for("LKD\x02"), "");
   FrameReader old(kPayloadBytesMax, base::kLevelFirst);
   old.feed("LKD\x02");

@@ -254,7 +254,7 @@ class Filler {
   void fill(lock::SessionClosed&) {}
   void fill(lock::SessionExpired&) {}
   void fill(lock::Granted& v) { (*this)(v.token, v.lease, v.waited, v.ends_by, v.entries, v.attempt); }
-  void fill(lock::Queued& v) { (*this)(v.holder, v.held_for, v.ahead, v.can_be_passed); }
+  void fill(lock::Queued& v) { (*this)(v.holder, v.held_for, v.ahead); }
   void fill(lock::Held& v) { (*this)(v.holder, v.held_for); }
   void fill(lock::Released& v) { fill(v.has_ended); }
   void fill(lock::Renewed& v) { fill(v.lease); }

@@ -187,7 +187,7 @@ TEST(ImageReader, SaysWhatIsWrongOnceAndForAll) {
 
 TEST(ImageReader, RefusesAnotherVersion) {
   auto head = Image(Machine()).piece("", 1'000).bytes;
-  ASSERT_EQ(head[1], '\x07');
+  ASSERT_EQ(head[1], '\x08');
   head[1] = '\x01';
   EXPECT_EQ(read({head}).error(), "cannot read a snapshot chunk: unsupported format version");
 }

@@ -280,7 +280,7 @@ TEST(RaftInvariants, AcceptOnlyALeadersFirstEntryAsARaiseDuringAChange) {
   EXPECT_EQ(verdict(2, raised), "nothing");
   EXPECT_EQ(verdict(1, raised), "configuration_step");
   auto higher = raised;
-  higher.level = base::kLevelSixth;
+  higher.level = base::kLevelNewest;
   EXPECT_EQ(verdict(2, higher), "configuration_step");
   ++raised.members[0].priority;
   EXPECT_EQ(verdict(2, raised), "configuration_step");

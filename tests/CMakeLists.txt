@@ -22,9 +22,10 @@ endif()
 lockd_tests(net LINKS net_process)
 lockd_tests(net/pki LINKS net_pki)
 lockd_tests(net/relay LINKS net_relay)
-lockd_tests(net/http ALSO cli/lockd_program.cpp net/test_ca.cpp LINKS net_http expensive_requests core_redis
-  RUNS lockd lockctl)
-lockd_tests(net/redis ALSO cli/lockd_program.cpp net/http/fixture.cpp LINKS net_redis RUNS lockd lockctl skewed_lockd)
+lockd_tests(net/http ALSO cli/lockd_program.cpp cli/servers.cpp net/test_ca.cpp
+  LINKS net_http expensive_requests core_redis RUNS lockd lockctl)
+lockd_tests(net/redis ALSO cli/lockd_program.cpp cli/servers.cpp net/http/fixture.cpp
+  LINKS net_redis RUNS lockd lockctl skewed_lockd)
 add_library(history_writer STATIC EXCLUDE_FROM_ALL sim/check/writer/history_write.cpp)
 lockd_optimise_lightly(history_writer)
 target_link_libraries(history_writer PUBLIC sim_check)

@@ -1,16 +1,19 @@
 // A test program that includes this header neither depends on the user's settings nor changes the user's
 // files. Before the first test, it gets its own home, temporary and working directory, and a fixed locale,
-// time zone and umask. The programs that it starts inherit them.
+// time zone and umask. The programs that it starts inherit them. Under ctest it also gets its own session,
+// because lockctl looks for a script's work among the orphans of the script's session and process group.
 #pragma once
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <gtest/gtest.h>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <vector>
@@ -67,6 +70,8 @@ class Environment : public testing::Environment {
     // The directory outlives the static objects that tests create later, such as a shared cluster.
     static const TemporaryDirectory directory;
     const auto home = directory.path() + "/home";
+    // The new session gets no SIGINT from the terminal, so the program ends with ctest instead.
+    if (::setsid() != -1) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::umask(022);
     std::filesystem::create_directory(home);
     std::filesystem::current_path(home);

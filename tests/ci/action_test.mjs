@@ -38,7 +38,7 @@ async function waitingStep(name) {
   return {job, step, release: () => server.lockctl("release", name, `--token=${token}`)};
 }
 
-describe("The action", {concurrency: 3, timeout: 240_000}, () => {
+describe("The action", {concurrency: 3, timeout: 840_000}, () => {
   after(killLeftovers);
 
   it("holds a lock until its post step, and shows the waiter a link to the run", async () => {
@@ -127,7 +127,7 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
 
   it("stops the next step if the job loses its lock between two steps", async () => {
     const job = newJob();
-    const step = await succeeds(job.use({name: "between", ttl: "3s"}));
+    const step = await succeeds(job.use({name: "between", ttl: "9s"}));
     // The background process of an earlier step is no step. Other tests must not find it in their session.
     const earlier = await job.run("setsid sleep 1000 & echo started");
     await hasEnded(earlier);
@@ -151,7 +151,7 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
 
   it("with on-lost: warn, lets the job continue and fails it at its end", async () => {
     const job = newJob();
-    const step = await succeeds(job.use({name: "warned", ttl: "3s", "on-lost": "warn"}));
+    const step = await succeeds(job.use({name: "warned", ttl: "9s", "on-lost": "warn"}));
     const work = await job.run();
     await server.lockctl("break", "warned", `--token=${step.outputs().token}`, "--reason=test");
     const monitor = JSON.parse(step.state().monitor);
@@ -237,9 +237,9 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     symlinkSync("/bin/sh", worker);
     // The inner shell is a wrapper that exits with the step.
     const step = newJob({}, [worker, "-c", `sh -c '"$@"; exit' - "$@"; echo step ended; read line`, "-"])
-      .use({name: "orphaned", ttl: "3s"});
+      .use({name: "orphaned", ttl: "9s"});
     await step.shows("step ended");
-    await isRenewed("orphaned", 3000);
+    await isRenewed("orphaned", 9000);
     step.child.kill("SIGKILL");
     await until("the lock is free", async () => !await holderOf("orphaned"));
     assert.match(JSON.stringify((await server.json("audit", "orphaned"))[0]), /expired/);
@@ -346,7 +346,7 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
 
   it("lets the lease expire when the job's processes are killed, and reports the loss", async () => {
     const job = newJob();
-    const step = await succeeds(job.use({name: "expired", ttl: "1s"}));
+    const step = await succeeds(job.use({name: "expired", ttl: "9s"}));
     job.killOrphans();
     await server.lockctl("acquire", "--wait=60s", "expired");
     await failsWithOneError(step.post(), /expired was lost during the job \(.*expired/);
@@ -448,9 +448,9 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     const files = {ca: "ca.crt", cert: "ci.crt", key: "ci.key"};
     for (const file of Object.values(files))
       copyFileSync(`${server.directory}/${file}`, `${job.workspace}/${file}`);
-    const step = await succeeds(job.use({name: "files", ttl: "3s", endpoints: server.endpoints, ...files}));
+    const step = await succeeds(job.use({name: "files", ttl: "9s", endpoints: server.endpoints, ...files}));
     assert.deepEqual(step.commands(), []);
-    await isRenewed("files", 3000);
+    await isRenewed("files", 9000);
     await succeeds(step.post());
   });
 

@@ -1,54 +1,36 @@
 // One of three servers has founded a cluster of its own by mistake, so one list of endpoints names two
 // clusters.
-#include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <optional>
 
 #include "tests/cli/lockctl_world.hpp"
-#include "tests/cli/lockd_program.hpp"
-#include "tests/net/loopback.hpp"
+#include "tests/cli/servers.hpp"
 
 namespace lockd_test {
 namespace {
 
 using testing::HasSubstr;
 
-class TwoClusters : public testing::Test {
+class TwoClusters : public testing::Test, protected Servers {
  protected:
-  static std::string at(int server) {
-    return testing_net::own_loopback_address() + ":" + std::to_string(7500 + server);
-  }
-  static std::vector<std::string> starting(int server, const std::string& members) {
-    return {"--data", data(server), "--listen", at(server), "--members", members};
-  }
-  static std::string data(int server) { return world::folder() + "/two-clusters-" + std::to_string(server); }
   world::Outcome ctl(const std::string& endpoints, std::vector<std::string> arguments,
                      const world::Environment& environment = {}) {
     arguments.insert(arguments.begin(), {world::lockctl(), "--endpoints", endpoints});
     return world::Running(arguments, environment, world::folder()).wait();
   }
-  ~TwoClusters() override {
-    for (const int server : {1, 2, 3, 4}) std::filesystem::remove_all(data(server));
-  }
 
   void SetUp() override {
-    {
-      Program founder{starting(3, all_)};
-      for (auto* server : {&one_, &two_, &founder})
-        ASSERT_TRUE(server->says("serving on")) << server->output();
-    }
-    std::filesystem::remove_all(data(3));
-    three_.emplace(starting(3, at(3)));
+    for (const int server : {1, 2, 3}) start(server);
+    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "serving on"));
+    lose_volume(3);
+    start(3, {"--members", at(3)});
   }
 
-  const std::string all_ = at(1) + "," + at(2) + "," + at(3);
-  Program one_{starting(1, all_)}, two_{starting(2, all_)};
-  std::optional<Program> three_;
+  const std::string all_ = list();
 };
 
 TEST_F(TwoClusters, AreShownApartAndNeverGrantOneLockTwice) {
-  ASSERT_TRUE(three_->says("leader of term")) << three_->output();
+  ASSERT_TRUE(logs(3, "leader of term"));
   ASSERT_TRUE(world::eventually([&] { return ctl(at(1) + "," + at(2), {"status", "x"}).code <= 1; }));
   const auto health = ctl(all_, {"health"});
   EXPECT_EQ(health.code, 123) << health.out;
@@ -65,13 +47,13 @@ TEST_F(TwoClusters, AreShownApartAndNeverGrantOneLockTwice) {
   }
   EXPECT_EQ(grants, 1);
   // Neither server lists the other as a member.
-  Program four{starting(4, at(4))};
-  ASSERT_TRUE(four.says("leader of term")) << four.output();
+  start(4, {"--members", at(4)});
+  ASSERT_TRUE(logs(4, "leader of term"));
   const auto none = ctl(at(3) + "," + at(4), {"acquire", "-n", "y"});
   EXPECT_EQ(none.code, 123) << none.err;
   EXPECT_EQ(ctl(at(3), {"acquire", "-n", "x"}).code, 0) << "the other cluster has never been asked for it";
-  one_.signal(SIGKILL);
-  two_.signal(SIGKILL);
+  kill(1);
+  kill(2);
   const auto out_of_reach = ctl(all_, {"acquire", "-n", "z"});
   EXPECT_EQ(out_of_reach.code, 123) << out_of_reach.err;
   EXPECT_THAT(out_of_reach.err, HasSubstr("only the endpoint " + at(3) + " replies"));

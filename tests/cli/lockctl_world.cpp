@@ -1,5 +1,6 @@
 #include "lockctl_world.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
@@ -13,7 +14,7 @@
 #include <unistd.h>
 
 #include "cli/common/process.hpp"
-#include "tests/isolation.hpp"
+#include "tests/cli/servers.hpp"
 
 namespace world {
 namespace {
@@ -31,19 +32,6 @@ struct Folder {
     fs::remove_all(path, ignored);
   }
   std::string path;
-};
-
-// Ends the cluster, whatever the tests did to it.
-struct Cluster {
-  Cluster() {
-    const auto up =
-        Running({lockctl(), "-q", "dev", "up", "--servers", "3", "--dir", folder()}, {}, folder()).wait();
-    EXPECT_EQ(up.code, 0) << up.err;
-    endpoints = up.out.substr(0, up.out.find('\n'));
-  }
-  // The tests are over by now, so no failure can be reported.
-  ~Cluster() { (void)Running({lockctl(), "-q", "dev", "down", "--dir", folder()}, {}, folder()).wait(); }
-  std::string endpoints;
 };
 
 [[noreturn]] void become(const std::vector<std::string>& command, const Environment& environment,
@@ -116,9 +104,9 @@ std::string lockctl() {
 }
 
 const std::string& endpoints() {
-  folder();
-  static const Cluster once;
-  return once.endpoints;
+  static lockd_test::Servers servers;
+  static const std::string once = (servers.found(3), servers.list());
+  return once;
 }
 
 std::vector<std::string> ctl_words(std::vector<std::string> words) {
@@ -131,10 +119,12 @@ Outcome ctl(std::vector<std::string> words, const Environment& environment) {
 }
 
 bool eventually(const std::function<bool()>& condition, std::chrono::milliseconds at_most) {
-  const auto end = std::chrono::steady_clock::now() + at_most;
+  const auto begun = std::chrono::steady_clock::now();
   while (!condition()) {
-    if (std::chrono::steady_clock::now() > end) return false;
-    std::this_thread::sleep_for(2ms);
+    const auto waited = std::chrono::steady_clock::now() - begun;
+    if (waited > at_most) return false;
+    // Many conditions start a program, so a long wait must not repeat them without a pause.
+    std::this_thread::sleep_for(std::clamp<std::chrono::nanoseconds>(waited / 8, 1ms, 100ms));
   }
   return true;
 }

@@ -39,19 +39,19 @@ TEST_F(MainUse, OneOfTenClientsUploadsAndADeadUploaderIsReplaced) {
     shows() { lockctl -o json status upload | jq -e "$1" >/dev/null; }
     lockctl -q dev up --dir . --servers 5 >/dev/null
     mkfifo started never
-    lockctl -q once --ttl 3s --keep 3s upload -- sh -c 'echo $$ >started; read line <never' &
+    lockctl -q once --ttl 9s --keep 3s upload -- sh -c 'echo $$ >started; read line <never' &
     first=$!
     read -r uploader <started
     for client in 2 3 4 5 6 7 8 9 10; do
       lockctl -q once --keep 3s upload -- sh -c 'echo upload >>uploads; echo uploaded' >"result$client" &
       clients="${clients:-} $!"
     done
-    until shows '.waiters == 9'; do :; done
+    until shows '.waiters == 9'; do sleep 0.05; done
     kill -KILL "$first" "$uploader"
     for client in $clients; do wait "$client"; done
     cat uploads
     cat result* | uniq -c | xargs
-    until shows '.record == null'; do :; done
+    until shows '.record == null'; do sleep 0.05; done
     lockctl -q once upload -- echo again)sh"),
             "upload\n9 uploaded\nagain\n");
 }

@@ -1,9 +1,9 @@
 // lockctl run --red, against three clusters that know nothing of each other.
-#include <filesystem>
 #include <gtest/gtest.h>
 #include <memory>
 
 #include "lockctl_world.hpp"
+#include "tests/cli/servers.hpp"
 
 namespace {
 
@@ -11,22 +11,11 @@ using namespace std::chrono_literals;
 using world::eventually;
 
 struct OneServer {
-  OneServer() {
-    std::filesystem::create_directories(folder);
-    const auto up = dev({"up", "--servers", "1"});
-    EXPECT_EQ(up.code, 0) << up.err;
-    endpoint = up.out.substr(0, up.out.find('\n'));
-  }
-  ~OneServer() { EXPECT_EQ(dev({"down"}).code, 0); }
-  void kill() const { EXPECT_EQ(dev({"kill", "1"}).code, 0); }
+  OneServer() { servers.found(1); }
+  void kill() { servers.kill(1); }
 
-  world::Outcome dev(std::vector<std::string> words) const {
-    words.insert(words.begin(), {world::lockctl(), "-q", "dev"});
-    words.insert(words.end(), {"--dir", folder});
-    return world::Running(words, {}, world::folder()).wait();
-  }
-  const std::string folder = world::folder() + "/" + world::fresh_name();
-  std::string endpoint;
+  lockd_test::Servers servers;
+  const std::string endpoint = servers.at(1);
 };
 
 class LockctlRed : public testing::Test {
@@ -59,7 +48,7 @@ TEST_F(LockctlRed, RunsUnderAllClustersAndUnderTwoButNotUnderOne) {
   EXPECT_EQ(two.code, 7) << two.err;
   EXPECT_EQ(two.out, "ran\n");
   clusters_[0].kill();
-  const auto one = start(run({"-t", "2s", "-w", "3s", "red"}, "echo ran"))->wait();
+  const auto one = start(run({"-t", "9s", "-w", "3s", "red"}, "echo ran"))->wait();
   EXPECT_EQ(one.code, 124) << one.err;
   EXPECT_EQ(one.out, "");
   EXPECT_NE(one.err.find("of 3 clusters granted it, 2 are needed"), std::string::npos) << one.err;
@@ -95,11 +84,11 @@ TEST_F(LockctlRed, IsHeldByOneAtATime) {
 
 TEST_F(LockctlRed, OutlivesOneClusterAndEndsTheCommandWhenTheMajorityIsGone) {
   const auto pid = file();
-  const auto running = start(run({"-t", "3s", "red"}, "echo $$ > " + pid + "; exec sleep 300"));
+  const auto running = start(run({"-t", "9s", "red"}, "echo $$ > " + pid + "; exec sleep 300"));
   ASSERT_TRUE(eventually([&] { return world::pid_in(pid) != 0; })) << running->err();
   clusters_[2].kill();
   // What the other two can't grant to another, it still holds.
-  const auto other = start(run({"-w", "6s", "-t", "2s", "red"}, "echo ran"))->wait();
+  const auto other = start(run({"-w", "12s", "-t", "9s", "red"}, "echo ran"))->wait();
   EXPECT_EQ(other.code, 124) << other.err;
   EXPECT_FALSE(world::dead(world::pid_in(pid)));
   clusters_[0].kill();
@@ -144,7 +133,7 @@ TEST_F(LockctlRed, ReportsAHolderOnOneOfTwoClusters) {
 }
 
 TEST_F(LockctlRed, DoesNotReportUnreachableClustersAsAHeldLock) {
-  for (const auto& cluster : clusters_) cluster.kill();
+  for (auto& cluster : clusters_) cluster.kill();
   const auto end = start(run({"-w", "100ms", "-E", "0", "red"}, "true"))->wait();
   EXPECT_EQ(end.code, 125) << end.err;
 }

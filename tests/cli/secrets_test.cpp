@@ -57,8 +57,8 @@ class Secrets : public CertifiedCluster {
 };
 
 TEST_F(Secrets, PemTextServesLockdLockctlAndTheCommandsThatItRuns) {
-  start(1, place_of(1) + Arguments{"--members", address(1)}, variables_of("server"));
-  ASSERT_TRUE(logs(1, "feature level is now 6"));
+  launch(1, place_of(1) + Arguments{"--members", at(1)}, variables_of("server"));
+  ASSERT_TRUE(reaches_newest_level(1));
   auto variables = variables_of("alice");
   const Arguments nested{"run", "deploy", "--", world::lockctl(), "access"};
   const auto by_variables = run(Arguments{world::lockctl()} + nested, variables);
@@ -75,12 +75,11 @@ TEST_F(Secrets, ChangedPemTextInTheConfigurationFileIsReloaded) {
                                                     text_of(name + ".key") + "'''\n");
   };
   configure("server");
-  start(1, place_of(1) +
-               Arguments{"--members", address(1), "--ca", file("server.ca"), "--config", file("lockd.toml")});
-  ASSERT_TRUE(logs(1, "feature level is now 6"));
+  start(1, Arguments{"--members", at(1), "--ca", file("server.ca"), "--config", file("lockd.toml")});
+  ASSERT_TRUE(reaches_newest_level(1));
   issue("renewed", with_both_usages(host_));
   configure("renewed");
-  servers_.at(1)->signal(SIGHUP);
+  program(1).signal(SIGHUP);
   EXPECT_TRUE(logs(1, "reloaded the certificates"));
 }
 
@@ -122,7 +121,7 @@ TEST_F(Secrets, APasswordInPlaceOfAKeyFileOrInAUrlIsNotPrinted) {
   for (const auto& [variable, value] :
        world::Environment{{"LOCKD_KEY", password},
                           {"LOCKD_ACCESS_KEY_FILE", password},
-                          {"LOCKD_ENDPOINTS", "redis://ci:" + password + "@" + address(1)}}) {
+                          {"LOCKD_ENDPOINTS", "redis://ci:" + password + "@" + at(1)}}) {
     auto variables = variables_of("alice");
     variables[variable] = value;
     EXPECT_TRUE(fails_without(password, run({world::lockctl(), "members"}, variables))) << variable;

@@ -111,7 +111,7 @@ TEST(LockctlHistory, TellsWhatIsRenewedAndReleasedForAProcess) {
   };
   world::Running process({"sleep", "600"}, {}, world::folder());
   const auto got =
-      ctl({"--history", file, "acquire", "--while-pid", std::to_string(process.pid()), "-t", "5s", name});
+      ctl({"--history", file, "acquire", "--while-pid", std::to_string(process.pid()), "-t", "9s", name});
   ASSERT_EQ(got.code, 0) << got.err;
   EXPECT_TRUE(saw("renew"));
   process.signal(SIGKILL);

@@ -60,7 +60,7 @@ TEST(WaitingReport, QuotesTheStatusCommandAndKeepsTheNamespace) {
 
 TEST(WaitingReport, NamesTheCauseOfABlock) {
   const auto delayed = world::fresh_name(), broken = world::fresh_name();
-  ASSERT_EQ(ctl({"acquire", "-t", "100ms", "--lock-delay", "1h", delayed}).code, 0);
+  ASSERT_EQ(ctl({"acquire", "-t", "9s", "--lock-delay", "1h", delayed}).code, 0);
   ASSERT_EQ(ctl({"break", broken, "--token", world::acquired(broken), "--reason", "test"}).code, 0);
   ASSERT_TRUE(eventually([&] { return !world::status(delayed)["blocked_for_ms"].is_null(); }));
   for (const auto& [name, cause] :

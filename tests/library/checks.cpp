@@ -239,7 +239,7 @@ void check_exit_in_a_callback() {
 void check_a_loss_during_exit() {
   if (::fork() == 0) {
     ::alarm(20);
-    static lockd::Client client({.lease = 2s});
+    static lockd::Client client({.lease = 9s});
     static struct LastWork {
       Watched watched;
       std::optional<lockd::Lock> lock;
@@ -270,21 +270,21 @@ void check_a_destroyed_client() {
 }
 
 void check_a_broken_lock() {
-  lockd::Client client({.lease = 2s});
+  lockd::Client client({.lease = 9s});
   Watched watched;
   auto lock = held(client.acquire("broken", watched.options()));
   std::cout << "break " << lock.token() << std::endl;
   const auto why = watched.lost.get_future().get();
   check(why.find("tested") != std::string::npos, "it reports the reason for the break: " + why);
   check(lock.left() == 0ms, "it is lost");
-  const auto again = held(client.acquire("broken", {.wait = 10s}));
+  const auto again = held(client.acquire("broken", {.wait = 30s}));
   check(again.token() > lock.token() && !lock.release(), "a lost lock can be acquired again");
   check_none(lockd::Client().acquire("broken", {.wait = 0ms}), Reason::held, "held for",
              "the new lock stays held");
 }
 
 void check_the_turn_after_a_loss() {
-  lockd::Client client({.lease = 5s});
+  lockd::Client client({.lease = 9s});
   Watched watched;
   const auto lock = held(client.acquire("broken", watched.options()));
   const auto start = std::chrono::steady_clock::now();
@@ -314,7 +314,7 @@ void check_a_standby() {
 }
 
 void check_a_lost_cluster() {
-  lockd::Client client({.lease = 1s});
+  lockd::Client client({.lease = 9s});
   Watched watched;
   const auto lock = held(client.acquire("lost", watched.options()));
   const auto unwatched = held(client.acquire("lost-later"));

@@ -146,14 +146,13 @@ TEST_F(LockctlToml, YieldsToVariablesAndNamesTheLineOfACredential) {
   EXPECT_THAT(end.err, testing::AllOf(HasSubstr("missing.crt"), HasSubstr(user_ + ":2")));
 }
 
-// The shared cluster of the tests is a local cluster in world::folder(), above directory_.
 TEST_F(LockctlToml, AndALocalClusterAreNeverChosenBetween) {
-  (void)world::endpoints();
-  write(user_, "endpoints = 'unix:" + directory_ + "/socket'\n");
   const auto lockctl = [&](std::vector<std::string> words) {
     words.insert(words.begin(), world::lockctl());
     return world::Running(words, {{"LOCKCTL_CONFIG", user_}, {"LOCKD_ENDPOINTS", ""}}, directory_).wait();
   };
+  write(user_, "endpoints = 'unix:" + directory_ + "/socket'\n");
+  EXPECT_EQ(lockctl({"dev", "up", "--servers", "1", "--dir", ".", "--config", "none"}).code, 0);
   const auto refused = lockctl({"run", "a", "echo", "ran"});
   EXPECT_EQ(refused.code, 125);
   EXPECT_EQ(refused.out, "");
@@ -161,7 +160,8 @@ TEST_F(LockctlToml, AndALocalClusterAreNeverChosenBetween) {
   EXPECT_EQ(lockctl({"ls", "--config", "none"}).code, 0);
   EXPECT_EQ(lockctl({"ls", "--endpoints", world::endpoints()}).code, 0);
   EXPECT_EQ(lockctl({"dev", "status"}).code, 0);
-  EXPECT_THAT(lockctl({"dev", "up", "--dir", world::folder()}).err, HasSubstr(user_ + ":1"));
+  EXPECT_THAT(lockctl({"dev", "up", "--dir", "."}).err, HasSubstr(user_ + ":1"));
+  EXPECT_EQ(lockctl({"dev", "down"}).code, 0);
 }
 
 // One server on the default port of this process's own loopback address, with HTTP and Redis ports.

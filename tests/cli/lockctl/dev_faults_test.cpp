@@ -1,5 +1,8 @@
 // Tests the network faults of a local cluster with real clients.
 #include <csignal>
+#include <fcntl.h>
+#include <stdexcept>
+#include <unistd.h>
 
 #include "tests/cli/lockctl/local_cluster.hpp"
 
@@ -23,7 +26,7 @@ class LocalFaults : public LocalCluster {
   // Cuts off a holder that has only one of its addresses, and expects that it stops before the next one runs.
   void expect_holder_to_lose(const std::string& name, const std::string& endpoint) const {
     const auto project = (directory_ / "project").string();
-    world::Running holder({world::lockctl(), "--endpoints", endpoint, "run", "-t", "2s", name, "--", "sh",
+    world::Running holder({world::lockctl(), "--endpoints", endpoint, "run", "-t", "9s", name, "--", "sh",
                            "-c", "echo $$ >pid; exec sleep 60"},
                           {}, project);
     ASSERT_TRUE(world::eventually([&] { return world::pid_in(project + "/pid") != 0; })) << holder.err();
@@ -178,9 +181,15 @@ TEST_F(LocalFaults, SentinelNamesTheAddressesOfTheClient) {
 
 TEST_F(LocalFaults, UpReplacesALostRelayAndDownEndsIt) {
   up("--servers 1");
+  // The relay keeps a lock on its file.
   const auto relay = [&] {
-    return std::stoi(does("project", R"sh(
-      for pid in $(pgrep -x lockd-relay); do [ ! /proc/$pid/cwd -ef .lockd-dev ] || echo $pid; done)sh"));
+    struct flock lock {};
+    const int file = ::open((directory_ / "project/.lockd-dev/relay").c_str(), O_RDONLY | O_CLOEXEC);
+    lock.l_type = F_WRLCK;
+    if (::fcntl(file, F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK)
+      throw std::runtime_error("no relay runs");
+    ::close(file);
+    return lock.l_pid;
   };
   const pid_t first = relay();
   ::kill(first, SIGKILL);

@@ -93,12 +93,12 @@ TEST_F(LocalSettings, FlagsThatDoNotWorkAreNotKept) {
 }
 
 TEST_F(LocalSettings, AReleaseRunsBehindTheRelayAndIsUpgraded) {
-  const auto released = lockd_test::released_programs("0.6.0");
+  const auto released = lockd_test::released_programs("0.7.0");
   if (!released) GTEST_SKIP() << released.error();
   does("project",
        "lockctl dev up --servers 3 --faults --redis --lockd " + (released.value() / "lockd").string());
   const std::string versions = "lockctl -o json health | jq -r .version | sort -u";
-  EXPECT_EQ(does("project", versions), "0.6.0\n");
+  EXPECT_EQ(does("project", versions), "0.7.0\n");
   does("project", "LOCKD_ENDPOINTS=$(lockctl dev endpoints old) lockctl acquire -t 1h deploy");
   does("project", "lockctl dev restart --lockd " LOCKD_BINARY_DIR "/lockd");
   EXPECT_EQ(does("project", versions), LOCKD_VERSION "\n");
@@ -109,11 +109,11 @@ TEST_F(LocalSettings, TakesOverAClusterWhoseFileHasNoSettings) {
   const auto released = lockd_test::released_programs("0.5.0");
   if (!released) GTEST_SKIP() << released.error();
   const auto old = (released.value() / "lockctl").string();
-  does("project",
-       old + " dev up --servers 2 --http; " + old + " dev add; lockctl dev add; lockctl dev restart");
+  does("project", old + " dev up --servers 2 --http; " + old + " dev add; " + old + " dev stop");
+  does("project", "lockctl dev up --lockd " LOCKD_BINARY_DIR "/lockd; lockctl dev add; lockctl dev restart");
   EXPECT_EQ(does("project", "lockctl -o json dev status | jq -c 'has(\"http\")'"),
             "true\ntrue\nfalse\ntrue\n");
-  does("project", old + " run a -- true; " + old + " dev down");
+  does("project", "lockctl run a -- true; lockctl dev down");
 }
 
 TEST_F(LocalSettings, TheHintForOtherDirectoriesWorksThereWithTls) {

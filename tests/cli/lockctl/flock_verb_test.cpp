@@ -158,7 +158,7 @@ TEST_F(FlockVerb, ReleasesALockOnItsOwnStandardError) {
 }
 
 TEST_F(FlockVerb, StopsACommandThatHasLostTheLockAlsoWithoutTheDescriptor) {
-  auto script = start(flock_ + "--ttl 3s -o $F.a sh -c 'trap \"\" TERM; echo $$ >$F.work; sleep 300'");
+  auto script = start(flock_ + "--ttl 9s -o $F.a sh -c 'trap \"\" TERM; echo $$ >$F.work; sleep 300'");
   const auto work = written_pid("work");
   break_hold();
   const auto end = script.wait();
@@ -168,18 +168,17 @@ TEST_F(FlockVerb, StopsACommandThatHasLostTheLockAlsoWithoutTheDescriptor) {
 }
 
 TEST_F(FlockVerb, StopsADaemonThatKeepsTheDescriptorButNoOtherProcess) {
-  output_of("setsid sleep 20 >/dev/null 2>&1 & echo $! >$F.other; exec 9>$F.a; " + flock_ +
-            "--ttl 3s 9; setsid sleep 20 >/dev/null 2>&1 & echo $! >$F.daemon");
-  EXPECT_TRUE(stays_held());
+  output_of("setsid sleep 90 >/dev/null 2>&1 & echo $! >$F.other; exec 9>$F.a; " + flock_ +
+            "--ttl 9s 9; setsid sleep 90 >/dev/null 2>&1 & echo $! >$F.daemon");
+  EXPECT_TRUE(stays_renewed());
   break_hold();
-  EXPECT_TRUE(
-      world::eventually([&] { return world::dead(written_pid("daemon")); }, std::chrono::seconds(10)));
+  EXPECT_TRUE(world::eventually([&] { return world::dead(written_pid("daemon")); }));
   EXPECT_FALSE(world::dead(written_pid("other")));
   ::kill(written_pid("other"), SIGKILL);
 }
 
 TEST_F(FlockVerb, OnlyWarnsIfItIsToldTo) {
-  auto script = start("exec 9>$F.a; " + flock_ + "--ttl 3s --on-lost warn 9; " + work_);
+  auto script = start("exec 9>$F.a; " + flock_ + "--ttl 9s --on-lost warn 9; " + work_);
   written_pid("work");
   break_hold();
   ASSERT_TRUE(world::eventually([&] { return script.err().find("continues without") != std::string::npos; }));
@@ -188,10 +187,8 @@ TEST_F(FlockVerb, OnlyWarnsIfItIsToldTo) {
 }
 
 TEST_F(FlockVerb, StopsTheScriptIfItsRenewerIsKilled) {
-  auto script =
-      start("exec 9>$F.a; " + flock_ +
-            "9; for p in $(pgrep -x lock-keeper); do "
-            "[ \"$(readlink /proc/$p/fd/* | grep -x $F.a)\" ] && kill -9 $p; done; sleep 300; true");
+  auto script = start(keepers_ + "exec 9>$F.a; " + flock_ +
+                      "--note $F 9; kill -9 $(keepers --note $F); sleep 300; true");
   const auto end = script.wait();
   EXPECT_EQ(end.code, 1000 + SIGTERM);
   EXPECT_THAT(end.err, testing::HasSubstr("has died"));

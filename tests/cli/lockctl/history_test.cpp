@@ -27,11 +27,11 @@ TEST_F(RecordedHistory, ShowsASecondHolderWithinARenewedLease) {
   for (const std::string flags : {"", "--max-hold 1h"}) {
     SCOPED_TRACE(flags);
     const std::string recorded = "$L -q --history $F.h ";
-    const auto first = start("rm -f $F.h; t=$(" + recorded + "acquire -t 3s " + flags + " $N) && " +
+    const auto first = start("rm -f $F.h; t=$(" + recorded + "acquire -t 9s " + flags + " $N) && " +
                              recorded + "renew -t 10m $N --token $t")
                            .wait();
     ASSERT_EQ(first.code, 0) << first.err;
-    ASSERT_TRUE(world::eventually([&] { return status()["holder"]["held_for_ms"] > 3'000; }));
+    ASSERT_TRUE(world::eventually([&] { return status()["holder"]["held_for_ms"] > 9'000; }));
     const auto release = "$L release $N --token " + status()["holder"]["token"].dump();
     const auto check =
         start(release + " && " + recorded + "run $N -- true && " LOCKD_BINARY_DIR "/raftsim check $F.h")

@@ -14,11 +14,7 @@ using testing::HasSubstr;
 class HolderContract : public ScriptFixture {
  protected:
   pid_t renewer_of(const world::Running& script) const {
-    const auto pid = std::to_string(script.pid());
-    const auto search =
-        "for p in $(pgrep -x lock-keeper); do grep -szxA1 -e --while-pid /proc/$p/cmdline | grep -qzx " +
-        pid + " && echo $p; done";
-    return std::stoi(start(search).wait().out);
+    return std::stoi(start(keepers_ + "keepers --while-pid " + std::to_string(script.pid())).wait().out);
   }
   bool may_create_pid_namespace() const { return start_as_init("true").wait().code == 0; }
   world::Running start_as_init(const std::string& script) const {
@@ -68,7 +64,7 @@ TEST_F(HolderContract, AWaiterGivesUpWhenItsProcessExits) {
 }
 
 TEST_F(HolderContract, ALossIsReportedToTheScriptWhichContinues) {
-  auto script = start("t=$($L acquire --while-pid $$ --on-lost warn -t 1s $N 2>/dev/null); " + work_);
+  auto script = start("t=$($L acquire --while-pid $$ --on-lost warn -t 9s $N 2>/dev/null); " + work_);
   written_pid("work");
   break_hold();
   ASSERT_TRUE(world::eventually([&] { return !script.err().empty(); }));
@@ -78,7 +74,7 @@ TEST_F(HolderContract, ALossIsReportedToTheScriptWhichContinues) {
 }
 
 TEST_F(HolderContract, TheRenewerKeepsNoPipeOpenAndStillReportsThroughOne) {
-  auto script = start("{ t=$($L acquire --while-pid $$ --on-lost warn -t 1s $N 2>&1); exec 2>&1; " + work_ +
+  auto script = start("{ t=$($L acquire --while-pid $$ --on-lost warn -t 9s $N 2>&1); exec 2>&1; " + work_ +
                       "; } 2> >(cat) > >(cat)");
   written_pid("work");
   break_hold();
@@ -88,7 +84,7 @@ TEST_F(HolderContract, TheRenewerKeepsNoPipeOpenAndStillReportsThroughOne) {
 }
 
 TEST_F(HolderContract, ALossStopsTheScriptAndACommandThatIgnoresSigterm) {
-  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); (trap '' TERM; " + work_ + "); true");
+  auto script = start("t=$($L acquire --while-pid $$ -t 9s $N); (trap '' TERM; " + work_ + "); true");
   const pid_t work = written_pid("work");
   break_hold();
   auto next =
@@ -100,9 +96,9 @@ TEST_F(HolderContract, ALossStopsTheScriptAndACommandThatIgnoresSigterm) {
 }
 
 TEST_F(HolderContract, TheScriptIsWarnedBeforeItsMaximumHoldTime) {
-  auto script = start("t=$($L acquire --while-pid $$ --on-lost warn --max-hold 1s $N); " + work_);
+  auto script = start("t=$($L acquire --while-pid $$ --on-lost warn --max-hold 9s $N); " + work_);
   ASSERT_TRUE(world::eventually([&] { return script.err().find("was lost") != std::string::npos; }));
-  EXPECT_THAT(script.err(), testing::ContainsRegex("^[^\n]* reaches its --max-hold in [0-9]+ms\n"));
+  EXPECT_THAT(script.err(), testing::ContainsRegex("^[^\n]* reaches its --max-hold in [0-9.]+m?s\n"));
   EXPECT_THAT(script.err(), testing::Not(testing::ContainsRegex("not running|after all")));
   create("finish");
   EXPECT_EQ(script.wait().code, 0);
@@ -111,7 +107,7 @@ TEST_F(HolderContract, TheScriptIsWarnedBeforeItsMaximumHoldTime) {
 TEST_F(HolderContract, AStoppedOrKilledRenewerDoesNotLeaveTheScriptRunning) {
   for (const int signal : {SIGSTOP, SIGKILL}) {
     std::ofstream(file_ + ".work").flush();
-    auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); " + work_);
+    auto script = start("t=$($L acquire --while-pid $$ -t 9s $N); " + work_);
     const pid_t work = written_pid("work"), keeper = renewer_of(script);
     ::kill(keeper, signal);
     ASSERT_TRUE(becomes_free());
@@ -123,7 +119,7 @@ TEST_F(HolderContract, AStoppedOrKilledRenewerDoesNotLeaveTheScriptRunning) {
 }
 
 TEST_F(HolderContract, OnlyAReleaseByAnotherProcessIsALoss) {
-  const std::string acquire = "t=$($L acquire --while-pid $$ -t 1s $N); ";
+  const std::string acquire = "t=$($L acquire --while-pid $$ -t 9s $N); ";
   auto own = start(acquire + "echo $$ >$F.held; until [ -e $F.release ]; do sleep 0.02; done; " +
                    "$L release $N --token $t; " + work_);
   written_pid("held");
@@ -141,10 +137,10 @@ TEST_F(HolderContract, OnlyAReleaseByAnotherProcessIsALoss) {
 }
 
 TEST_F(HolderContract, TheLockOfAKilledScriptLastsUntilItsCommandHasEnded) {
-  auto script = start("sleep 60 & echo $! >$F.earlier; t=$($L acquire --while-pid $$ -t 1s $N); " + work_);
+  auto script = start("sleep 60 & echo $! >$F.earlier; t=$($L acquire --while-pid $$ -t 9s $N); " + work_);
   written_pid("work");
   script.signal(SIGKILL);
-  EXPECT_TRUE(stays_held());
+  EXPECT_TRUE(stays_renewed());
   create("finish");
   EXPECT_TRUE(becomes_free());
   ::kill(written_pid("earlier"), SIGKILL);
@@ -152,9 +148,9 @@ TEST_F(HolderContract, TheLockOfAKilledScriptLastsUntilItsCommandHasEnded) {
 
 // No scan can have seen the command, because it kills the script as soon as it starts.
 TEST_F(HolderContract, TheLockIsKeptForACommandThatWasOrphanedAtOnce) {
-  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); (kill -KILL $$; " + work_ + "); true");
+  auto script = start("t=$($L acquire --while-pid $$ -t 9s $N); (kill -KILL $$; " + work_ + "); true");
   written_pid("work");
-  EXPECT_TRUE(stays_held());
+  EXPECT_TRUE(stays_renewed());
   create("finish");
   EXPECT_TRUE(becomes_free());
 }
@@ -167,9 +163,9 @@ TEST_F(HolderContract, TheWorkOfAScriptKeepsItsLockHoweverTheScriptEnds) {
     std::string body = form;
     body.replace(body.find('%'), 1, "sh $F.sh");
     create("sh", work_);
-    (void)start("rm -f $F.work $F.finish; t=$($L acquire --while-pid $$ -t 1s $N); " + body).wait();
+    (void)start("rm -f $F.work $F.finish; t=$($L acquire --while-pid $$ -t 9s $N); " + body).wait();
     written_pid("work");
-    EXPECT_TRUE(stays_held());
+    EXPECT_TRUE(stays_renewed());
     create("finish");
     ASSERT_TRUE(becomes_free());
   }
@@ -180,33 +176,33 @@ TEST_F(HolderContract, ACommandUnderSuKeepsTheLockOfAKilledScript) {
   if (::geteuid() != 0) GTEST_SKIP() << "su needs root";
   create("sh", work_);
   create("script",
-         "t=$($L acquire --while-pid $$ -t 1s $N); (ulimit -x unlimited; exec su -m -c 'sh $F.sh'); true");
+         "t=$($L acquire --while-pid $$ -t 9s $N); (ulimit -x unlimited; exec su -m -c 'sh $F.sh'); true");
   // Every script of its process group would take the orphan for its own, and other tests stop their scripts.
   auto script = start("exec setsid bash $F.script");
   written_pid("work");
   script.signal(SIGKILL);
-  EXPECT_TRUE(stays_held());
+  EXPECT_TRUE(stays_renewed());
   create("finish");
   EXPECT_TRUE(becomes_free());
 }
 
 TEST_F(HolderContract, AWorkerThatALauncherHasOrphanedKeepsTheLockAndIsKilled) {
-  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); ( (" + work_ +
+  auto script = start("t=$($L acquire --while-pid $$ -t 9s $N); ( (" + work_ +
                       ") & ); (setsid sleep 60 & echo $! >$F.daemon); read -t 60 <> <(:)");
   const pid_t work = written_pid("work"), daemon = written_pid("daemon");
-  ASSERT_TRUE(stays_held());
+  ASSERT_TRUE(stays_renewed());
   script.signal(SIGKILL);
-  ASSERT_TRUE(stays_held());
+  ASSERT_TRUE(stays_renewed());
   break_hold();
   EXPECT_TRUE(world::eventually([&] { return world::dead(work) && world::dead(daemon); }));
 }
 
 TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
   auto script = start(
-      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid sleep 60 & echo $! >$F.daemon); "
+      "t=$($L acquire --while-pid $$ -t 9s $N); (setsid sleep 60 & echo $! >$F.daemon); "
       "mkfifo $F.fifo; read <>$F.fifo");
   const pid_t daemon = written_pid("daemon");
-  ASSERT_TRUE(stays_held());
+  ASSERT_TRUE(stays_renewed());
   script.signal(SIGKILL);
   EXPECT_TRUE(becomes_free());
   EXPECT_FALSE(world::dead(daemon));
@@ -220,7 +216,7 @@ TEST_F(HolderContract, AScriptThatWaitsForItsOwnFinishedSubshellGetsAHint) {
 }
 
 TEST_F(HolderContract, ALossSparesTheOrphansOfOtherProcesses) {
-  auto script = start("trap '' TERM; t=$($L acquire --while-pid $$ -t 1s $N); " + work_);
+  auto script = start("trap '' TERM; t=$($L acquire --while-pid $$ -t 9s $N); " + work_);
   written_pid("work");
   auto other = start("until [ -e $F.finish ]; do (sleep 60 & echo $! >>$F.orphans); sleep 0.01; done");
   break_hold();
@@ -237,7 +233,7 @@ TEST_F(HolderContract, ALossSparesTheOrphansOfOtherProcesses) {
 // dash redirects its own standard error while the command runs.
 TEST_F(HolderContract, ALossIsNotReportedIntoTheRedirectionOfACommand) {
   auto script = start(
-      "exec dash -c 't=$($L acquire --while-pid $$ --on-lost warn -t 1s $N); echo $$ >$F.held; "
+      "exec dash -c 't=$($L acquire --while-pid $$ --on-lost warn -t 9s $N); echo $$ >$F.held; "
       "sh -c \"until [ -e $F.finish ]; do sleep 0.02; done\" >$F.data 2>&1; true'");
   written_pid("held");
   break_hold();
@@ -248,13 +244,13 @@ TEST_F(HolderContract, ALossIsNotReportedIntoTheRedirectionOfACommand) {
 }
 
 TEST_F(HolderContract, ACommandOfAKilledScriptDoesNotWaitForItsOwnLock) {
-  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); (" + work_ +
+  auto script = start("t=$($L acquire --while-pid $$ -t 9s $N); (" + work_ +
                       "; $L -q run $N -- sh -c 'echo $LOCKD_TOKEN >$F.inner'); true");
   written_pid("work");
   const auto token = status()["holder"]["token"];
-  ASSERT_TRUE(stays_held());
+  ASSERT_TRUE(stays_renewed());
   script.signal(SIGTERM);
-  ASSERT_TRUE(stays_held());
+  ASSERT_TRUE(stays_renewed());
   create("finish");
   EXPECT_EQ(written_pid("inner"), token);
   EXPECT_TRUE(becomes_free());
@@ -270,13 +266,13 @@ TEST_F(HolderContract, AWaitingJobOfAKilledScriptDoesNotKeepTheLock) {
 }
 
 TEST_F(HolderContract, AWaitingJobDoesNotFreeTheLockOfItsWorkingSibling) {
-  auto script = start("( (t=$($L acquire --while-pid $$ -t 1s $N); (" + work_ +
+  auto script = start("( (t=$($L acquire --while-pid $$ -t 9s $N); (" + work_ +
                       ") & ); until [ -s $F.work ]; do :; done; "
                       "$L -q run $N -- sh -c 'echo $$ >$F.next' | cat; true); true");
   written_pid("work");
   ASSERT_TRUE(gets_a_waiter());
   script.signal(SIGKILL);
-  EXPECT_TRUE(stays_held());
+  EXPECT_TRUE(stays_renewed());
   EXPECT_EQ(world::pid_in(file_ + ".next"), 0);
   create("finish");
   written_pid("next");
@@ -284,7 +280,7 @@ TEST_F(HolderContract, AWaitingJobDoesNotFreeTheLockOfItsWorkingSibling) {
 
 TEST_F(HolderContract, AnOrphanOfAnInnerScriptWithItsOwnLockIsKilled) {
   auto script = start(
-      "t=$($L acquire --while-pid $$ -t 1s $N); "
+      "t=$($L acquire --while-pid $$ -t 9s $N); "
       "bash -c 'u=$($L acquire --while-pid $$ $N-inner); sleep 60 & echo $! >$F.work'; sleep 60; true");
   const pid_t work = written_pid("work");
   break_hold();
@@ -317,14 +313,14 @@ TEST_F(HolderContract, OnLostRequiresARenewedLease) {
 // The jobs ignore SIGINT, and their parent and the script end.
 TEST_F(HolderContract, ASignalToTheProcessGroupKeepsTheLockWhateverTheExitCode) {
   std::ofstream(file_ + ".sh")
-      << "echo $$ >$F.group; trap 'exit 0' INT; trap '' TSTP; t=$($L acquire --while-pid $$ -t 1s $N)\n"
+      << "echo $$ >$F.group; trap 'exit 0' INT; trap '' TSTP; t=$($L acquire --while-pid $$ -t 9s $N)\n"
       << "sh $F.jobs; true\n";
   std::ofstream(file_ + ".jobs") << "(" << work_ << ") & wait\n";
   auto script = start("setsid -w env --default-signal=INT bash $F.sh");
   written_pid("work");
   ::kill(-written_pid("group"), SIGINT);
   EXPECT_EQ(script.wait().code, 0);
-  EXPECT_TRUE(stays_held());
+  EXPECT_TRUE(stays_renewed());
   create("finish");
   EXPECT_TRUE(becomes_free());
 }
@@ -361,7 +357,7 @@ TEST_F(HolderContract, AJobOfAKilledScriptThatWaitsAfterManyOthersDoesNotKeepThe
 
 TEST_F(HolderContract, ALossIsReportedNeitherToTheNullDeviceNorIntoData) {
   auto script = start(
-      "exec dash -c 't=$($L acquire --while-pid $$ --on-lost warn -t 1s $N); exec 2>>$F.log >$F.data; "
+      "exec dash -c 't=$($L acquire --while-pid $$ --on-lost warn -t 9s $N); exec 2>>$F.log >$F.data; "
       "sh -c \"echo 1 >$F.held; until [ -e $F.finish ]; do sleep 0.02; done\" 2>/dev/null >/dev/null; true'");
   written_pid("held");
   break_hold();

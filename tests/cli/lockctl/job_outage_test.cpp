@@ -17,8 +17,8 @@ class JobsOnOneServer : public certified::CertifiedCluster {
  protected:
   world::Running begin(const Arguments& arguments) const {
     return {Arguments{world::lockctl()} + flags_of("alice") + arguments,
-            {{"LOCKD_ENDPOINTS", address(1)}, {"XDG_CACHE_HOME", folder_}},
-            folder_};
+            {{"LOCKD_ENDPOINTS", at(1)}, {"XDG_CACHE_HOME", directory()}},
+            directory()};
   }
 };
 
@@ -41,10 +41,10 @@ TEST_F(JobsOnOneServer, ASignalEndsTheOfferOfAResult) {
   ASSERT_TRUE(start_alone());
   auto caller = begin({"once", "--every", "year", "job", "-c",
                        "echo $$ >job.pid; until [ -e job.end ]; do sleep 0.02; done"});
-  ASSERT_TRUE(world::eventually([&] { return world::pid_in(folder_ + "/job.pid") > 0; }));
-  servers_.erase(1);
-  std::ofstream(folder_ + "/job.end") << "";
-  ASSERT_TRUE(world::eventually([&] { return ::kill(world::pid_in(folder_ + "/job.pid"), 0) != 0; }));
+  ASSERT_TRUE(world::eventually([&] { return world::pid_in(directory() + "/job.pid") > 0; }));
+  kill(1);
+  std::ofstream(directory() + "/job.end") << "";
+  ASSERT_TRUE(world::eventually([&] { return ::kill(world::pid_in(directory() + "/job.pid"), 0) != 0; }));
   caller.signal(SIGTERM);
   // The signal can also arrive before lockctl has noticed the exit.
   EXPECT_THAT(caller.wait().code, testing::AnyOf(120, 143));

@@ -57,7 +57,7 @@ TEST_F(JobOutcomes, AnUnknownZoneInTzIsAnError) {
 }
 
 TEST_F(JobOutcomes, ARunThatReachesItsMaximumIsTheResultOfAllCallers) {
-  for (int i = 0; i < 2; ++i) start(once({"--max-hold", "8s"}, "sleep 60"));
+  for (int i = 0; i < 2; ++i) start(once({"--max-hold", "9s"}, "sleep 60"));
   for (auto& caller : callers_) EXPECT_EQ(caller.wait().code, 122) << caller.err();
   EXPECT_THAT(starts(), SizeIs(1));
 }

@@ -302,7 +302,7 @@ TEST_F(JobsVerb, TheNotificationRecipePostsEachFailureOnce) {
   EXPECT_THAT(receiver.next(), HasSubstr("cron/was-lost ended without a result on "));
   out(retried + "true");
   EXPECT_THAT(receiver.next(), HasSubstr("cron/retried has recovered"));
-  out("! lockctl once --every year --max-hold 1s cron/slow -- sleep 30");
+  out("! lockctl once --every year --max-hold 9s cron/slow -- sleep 30");
   EXPECT_THAT(receiver.next(), HasSubstr("cron/slow was stopped by --max-hold on "));
   out("lockctl once --every 1s cron/late -- true");
   EXPECT_THAT(receiver.next(), HasSubstr("cron/late is late"));

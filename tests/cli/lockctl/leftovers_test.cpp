@@ -13,9 +13,9 @@ class Leftovers : public ScriptFixture {};
 
 TEST_F(Leftovers, KeepTheLockBeyondItsLeaseUntilTheyHaveEnded) {
   create("sh", "(" + work_ + "; echo whole >$F.result) & exit 3");
-  auto run = start("exec $L -q run -t 3s $N -- sh $F.sh");
+  auto run = start("exec $L -q run -t 9s $N -- sh $F.sh");
   written_pid("work");
-  ASSERT_TRUE(world::eventually([&] { return !is_held() || status()["holder"]["held_for_ms"] > 3'500; }));
+  ASSERT_TRUE(world::eventually([&] { return !is_held() || status()["holder"]["held_for_ms"] > 9'500; }));
   EXPECT_TRUE(is_held());
   const auto named = std::to_string(written_pid("work")) + " (sh)";
   EXPECT_TRUE(world::eventually([&] { return run.err().find(named) != std::string::npos; })) << run.err();
@@ -112,7 +112,7 @@ TEST_F(Leftovers, MayBeLeftRunning) {
 TEST_F(Leftovers, AreKilledInEveryModeIfTheLockIsAtRisk) {
   create("sh", "trap '' TERM; sleep 600 & echo $! >$F.$1; wait");
   for (const std::string option : {"--leave-running", "--kill-mode=mixed"}) {
-    auto run = start("exec $L -q run -t 2s " + option + " $N -- sh $F.sh " + option);
+    auto run = start("exec $L -q run -t 9s " + option + " $N -- sh $F.sh " + option);
     const pid_t worker = written_pid(option);
     run.signal(SIGSTOP);
     ASSERT_TRUE(becomes_free());
@@ -135,7 +135,7 @@ TEST_F(Leftovers, ThatAreDaemonsGetAnExplicitWait) {
 
 TEST_F(Leftovers, OfAScriptWithWhilePidAreNamed) {
   create("sh",
-         "$L acquire --while-pid $$ -t 3s $N >/dev/null; sleep 600 >/dev/null 2>&1 & echo $! >$F.job; wait");
+         "$L acquire --while-pid $$ -t 9s $N >/dev/null; sleep 600 >/dev/null 2>&1 & echo $! >$F.job; wait");
   auto script = start("exec bash $F.sh");
   const pid_t job = written_pid("job");
   script.signal(SIGKILL);

@@ -15,7 +15,7 @@ struct Election {
   Election() : name(world::fresh_name()), diary(world::folder() + "/elected" + name.substr(5)) {
     for (auto& candidate : candidates) {
       candidate =
-          std::make_unique<world::Running>(world::ctl_words({"elect", "-t", "3s", name, "--", "sh", "-c",
+          std::make_unique<world::Running>(world::ctl_words({"elect", "-t", "9s", name, "--", "sh", "-c",
                                                              "echo $$ >> " + diary + "; exec sleep 300"}),
                                            world::Environment{}, world::folder());
     }

@@ -66,7 +66,7 @@ INSTANTIATE_TEST_SUITE_P(Faults, KillTree,
 
 TEST(LockctlLife, EndsTheCommandAfterAPauseOfAllThatWatchOverIt) {
   const auto file = world::folder() + "/paused.guard", name = world::fresh_name();
-  world::Running running(world::ctl_words({"run", "-t", "4s", name, "--", "sh", "-c",
+  world::Running running(world::ctl_words({"run", "-t", "9s", name, "--", "sh", "-c",
                                            "echo $PPID > " + file + "; exec sleep 300"}),
                          {}, world::folder());
   ASSERT_TRUE(eventually([&] { return world::pid_in(file) != 0; })) << running.err();

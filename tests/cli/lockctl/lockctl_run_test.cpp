@@ -191,7 +191,7 @@ TEST(LockctlRun, WaitsAtMostWAndExitsWithTheCodeOfE) {
 // --timeout is for a cluster that is silent, and this one isn't.
 TEST(LockctlRun, WaitsLongerThanTheClusterMayBeSilent) {
   const auto name = world::fresh_name();
-  ASSERT_EQ(ctl({"acquire", "-t", "8s", name}).code, 0);
+  ASSERT_EQ(ctl({"acquire", "-t", "9s", name}).code, 0);
   const auto end = ctl({"--timeout", "5s", "run", name, "--", "echo", "ran"});
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_EQ(end.out, "ran\n");
@@ -260,7 +260,7 @@ TEST(LockctlRun, EndsWhatTheCommandLeftBehindBeforeGivingTheLockBack) {
 TEST(LockctlRun, KillsTheTreeAtTheDeadlineWhenLockctlIsKilled) {
   const auto name = world::fresh_name();
   const LoggingTree tree(world::folder() + "/guard");
-  world::Running running(world::ctl_words(run({"-t", "5s", name}, tree.script())), {}, world::folder());
+  world::Running running(world::ctl_words(run({"-t", "9s", name}, tree.script())), {}, world::folder());
   ASSERT_TRUE(eventually([&] { return tree.has_started(); })) << running.err();
   running.signal(SIGKILL);
   tree.expect_to_end_before_grant_of(name);
@@ -298,7 +298,7 @@ TEST(LockctlRun, KillsTheWholeTreeBeforeTheLeaseEndsWhenTheClusterIsSilent) {
   const auto reference = world::fresh_name();
   ASSERT_FALSE(is_held(reference));
   const LoggingTree tree(home + "/tree");
-  world::Running running(in_home(run({"--endpoints", endpoints, "-t", "5s", "silent"}, tree.script())), {},
+  world::Running running(in_home(run({"--endpoints", endpoints, "-t", "9s", "silent"}, tree.script())), {},
                          world::folder());
   ASSERT_TRUE(eventually([&] { return tree.has_started(); })) << running.err();
   for (const char* node : {"1", "2", "3"}) {
@@ -307,7 +307,7 @@ TEST(LockctlRun, KillsTheWholeTreeBeforeTheLeaseEndsWhenTheClusterIsSilent) {
   }
   // Stopped servers cannot show when the lease ends. An equal lease in the other cluster begins after the
   // last renewal, so it ends later, and load can only delay it.
-  EXPECT_EQ(ctl({"acquire", "-t", "5s", reference}).code, 0);
+  EXPECT_EQ(ctl({"acquire", "-t", "9s", reference}).code, 0);
   tree.expect_to_end_before_grant_of(reference);
   const auto end = running.wait();
   EXPECT_EQ(end.code, 122) << end.err;

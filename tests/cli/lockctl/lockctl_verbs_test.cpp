@@ -87,7 +87,7 @@ TEST(LockctlHistory, HasTheCallsOfTheCommand) {
 
 TEST(LockctlHistory, ShowsASecondHolderWithinARenewedLease) {
   const auto name = world::fresh_name(), file = world::folder() + "/" + history_of(name);
-  const auto granted = ctl({"--history", file, "acquire", "-t", "2s", name});
+  const auto granted = ctl({"--history", file, "acquire", "-t", "20s", name});
   const auto token = granted.out.substr(0, granted.out.find('\n'));
   ASSERT_EQ(ctl({"--history", file, "renew", "-t", "60s", name, "--token", token}).code, 0);
   auto second = nlohmann::json::parse(world::lines_of(file).front());
@@ -133,10 +133,10 @@ TEST(LockctlAcquire, EndsWithItsTtlUnlessRenewed) {
 TEST(LockctlAcquire, KeepsTheLockForAsLongAsAProcessLives) {
   const auto name = world::fresh_name();
   world::Running shell({"sleep", "300"}, {}, world::folder());
-  const auto end = ctl({"acquire", "-t", "2s", "--while-pid", std::to_string(shell.pid()), name});
+  const auto end = ctl({"acquire", "-t", "9s", "--while-pid", std::to_string(shell.pid()), name});
   ASSERT_EQ(end.code, 0) << end.err;
   // The hold outlasts two leases.
-  ASSERT_EQ(ctl({"acquire", "-w", "4s", name}).code, 124);
+  ASSERT_EQ(ctl({"acquire", "-w", "18s", name}).code, 124);
   shell.signal(SIGKILL);
   EXPECT_EQ(shell.wait().code, 1000 + SIGKILL);
   EXPECT_EQ(ctl({"acquire", "-w", "20s", name}).code, 0);
@@ -376,13 +376,17 @@ TEST(LockctlUsage, NamesTheEndpointsThatDidNotAnswer) {
 }
 
 TEST(LockctlDev, DownLeavesTheClusterOfTheFolderAboveAlone) {
-  ASSERT_FALSE(world::endpoints().empty());
-  const auto command = "mkdir -p below && cd below && " + world::lockctl() + " dev down";
-  const auto end = world::Running({"sh", "-c", command}, {}, world::folder()).wait();
+  const auto above = world::folder() + "/above";
+  const auto in = [](const std::string& folder, const std::string& words) {
+    const auto command = "mkdir -p " + folder + " && cd " + folder + " && " + world::lockctl() + " " + words;
+    return world::Running({"sh", "-c", command}, {}, world::folder()).wait();
+  };
+  ASSERT_EQ(in(above, "dev up --servers 1 --dir .").code, 0);
+  const auto end = in(above + "/below", "dev down");
   EXPECT_EQ(end.code, 1);
-  EXPECT_NE(end.err.find("dev down --dir " + world::folder()), std::string::npos) << end.err;
-  EXPECT_EQ(world::Running({"sh", "-c", world::lockctl() + " health >&2"}, {}, world::folder()).wait().code,
-            0);
+  EXPECT_NE(end.err.find("dev down --dir " + above), std::string::npos) << end.err;
+  EXPECT_EQ(in(above, "health").code, 0);
+  EXPECT_EQ(in(above, "dev down").code, 0);
 }
 
 // Every server is stopped while one waits: it is said, and after --timeout given up.

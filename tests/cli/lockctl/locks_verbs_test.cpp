@@ -149,7 +149,7 @@ TEST(LockctlMaxHold, EndsAHoldWhateverIsRenewed) {
 
 TEST(LockctlLockDelay, KeepsOthersAwayAfterAnEndThatWasNotClean) {
   const auto name = world::fresh_name();
-  acquired_with({"-t", "200ms", "--lock-delay", "1h", name});
+  acquired_with({"-t", "9s", "--lock-delay", "1h", name});
   EXPECT_TRUE(eventually([&] { return !world::status(name)["blocked_for_ms"].is_null(); }));
   EXPECT_EQ(ctl({"acquire", "-n", name}).code, 124);
 }
@@ -236,11 +236,11 @@ TEST(LockctlLimits, TakeATimeASwitchOrANumberEach) {
 
 TEST(LockctlMaxHold, EndsTheCommandNearItsEndAndLeavesTheLockDelay) {
   const auto name = world::fresh_name();
-  const auto end = ctl({"run", "--max-hold", "2s", "--lock-delay", "1h", name, "--", "sh", "-c",
+  const auto end = ctl({"run", "--max-hold", "9s", "--lock-delay", "1h", name, "--", "sh", "-c",
                         "sleep 0.5; echo half; sleep 60"});
   EXPECT_EQ(end.code, 122) << end.err;
   EXPECT_EQ(end.out, "half\n");
-  EXPECT_NE(end.err.find("--max-hold 2s reached"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find("--max-hold 9s reached"), std::string::npos) << end.err;
   EXPECT_TRUE(eventually([&] {
     return ctl({"status", name}).out.find("blocked   for another") != std::string::npos;
   }));

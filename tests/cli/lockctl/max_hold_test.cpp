@@ -26,7 +26,7 @@ world::Outcome to_its_end(const std::vector<std::string>& words) {
 TEST(MaxHold, EndsACommandThatRunsLongerAndTheLockIsFree) {
   const auto name = world::fresh_name();
   const auto begun = Clock::now();
-  const auto end = to_its_end(run_words({"--max-hold", "2s", name}, "exec sleep 300"));
+  const auto end = to_its_end(run_words({"--max-hold", "9s", name}, "exec sleep 300"));
   EXPECT_EQ(end.code, 122) << end.err;
   EXPECT_NE(end.err.find("--max-hold"), std::string::npos) << end.err;
   EXPECT_LT(Clock::now() - begun, 30s);
@@ -38,10 +38,10 @@ TEST(MaxHold, EndsACommandThatRunsLongerAndTheLockIsFree) {
 TEST(MaxHold, EndsAHoldThatWasRenewed) {
   const auto pid = world::folder() + "/max-hold.pid";
   const auto begun = Clock::now();
-  const auto end = to_its_end(run_words({"-t", "3s", "--max-hold", "5s", world::fresh_name()},
+  const auto end = to_its_end(run_words({"-t", "9s", "--max-hold", "15s", world::fresh_name()},
                                         "echo $$ > " + pid + "; exec sleep 300"));
   EXPECT_EQ(end.code, 122) << end.err;
-  EXPECT_GT(Clock::now() - begun, 3s) << end.err;
+  EXPECT_GT(Clock::now() - begun, 9s) << end.err;
   EXPECT_LT(Clock::now() - begun, 30s);
   ASSERT_NE(world::pid_in(pid), 0) << end.err;
   EXPECT_TRUE(world::dead(world::pid_in(pid)));
@@ -58,7 +58,7 @@ TEST(MaxHold, IsOfNoConcernToACommandThatEndsEarlier) {
 // A grace that is a third of the lease would be longer than the whole hold.
 TEST(MaxHold, LeavesTheCommandMostOfAHoldThatIsShorterThanTheLease) {
   const auto end =
-      to_its_end(run_words({"-t", "60s", "--max-hold", "5s", world::fresh_name()}, "sleep 0.5; exit 7"));
+      to_its_end(run_words({"-t", "60s", "--max-hold", "15s", world::fresh_name()}, "sleep 0.5; exit 7"));
   EXPECT_EQ(end.code, 7) << end.err;
 }
 

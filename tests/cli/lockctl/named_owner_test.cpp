@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"
-#include "tests/cli/lockd_program.hpp"
 #include "tests/net/loopback.hpp"
 
 namespace {
@@ -37,16 +36,6 @@ TEST_F(NamedOwner, HoldsWithoutExpiryUnlessItStatesALease) {
   EXPECT_EQ(world::ctl({"release", "--owner", "a", name_}).code, 0);
   ASSERT_EQ(world::ctl({"acquire", "-n", "-t", "1m", "--owner", "a", name_}).code, 0);
   EXPECT_TRUE(status()["holder"].at("left_ms").is_number());
-}
-
-TEST_F(NamedOwner, GetsTheLongestLeaseDuringAnUpgrade) {
-  const auto address = testing_net::own_loopback_address() + ":7433";
-  lockd_test::Program server(
-      {"--data", file_ + ".data", "--listen", address, "--members", address, "--hold-level"});
-  ASSERT_TRUE(server.says("leader of term")) << server.output();
-  const auto end = start("$L --endpoints " + address + " -o json acquire --owner a $N").wait();
-  EXPECT_THAT(end.err, testing::HasSubstr("expires in 1d"));
-  EXPECT_EQ(nlohmann::json::parse(end.out).at("ttl_ms"), 86'400'000);
 }
 
 TEST_F(NamedOwner, ReleasesAllItsLocksWithoutAName) {

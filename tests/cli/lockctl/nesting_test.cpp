@@ -123,7 +123,7 @@ TEST(Nesting, WhilePidUnderRunMustNameADescendant) {
 
 TEST(Nesting, AnInnerMaximumEndsOnlyTheInnerCommand) {
   const auto name = world::fresh_name();
-  const auto end = sh("$L run " + name + " -- sh -c '$L run --max-hold 500ms " + name +
+  const auto end = sh("$L run " + name + " -- sh -c '$L run --max-hold 9s " + name +
                       " -- sleep 30; echo inner $?; $L check " + name + " >/dev/null; echo outer $?'");
   EXPECT_EQ(end.out, "inner 122\nouter 0\n") << end.err;
 }
@@ -178,7 +178,7 @@ TEST(Nesting, ADeadlockBetweenScriptsIsReported) {
 
 TEST(Nesting, AnInnerCommandHasTimeToEndBeforeTheOuterMaximum) {
   const auto name = world::fresh_name();
-  const auto end = sh("$L run --max-hold 4s " + name + " -- $L run " + name + " -- echo in");
+  const auto end = sh("$L run --max-hold 9s " + name + " -- $L run " + name + " -- echo in");
   EXPECT_EQ(end.out, "in\n") << end.err;
   EXPECT_EQ(end.code, 0) << end.err;
 }

@@ -156,7 +156,7 @@ TEST_F(LockctlSchedule, ReportsAPeriodOutsideTheSchedule) {
 }
 
 TEST_F(LockctlSchedule, StopsARunAtItsMaximumAndKeepsTheEndOfItsErrors) {
-  const auto end = call({"--max-hold", "2s", "--keep-stderr"}, "seq 100 >&2; exec sleep 300");
+  const auto end = call({"--max-hold", "9s", "--keep-stderr"}, "seq 100 >&2; exec sleep 300");
   EXPECT_EQ(end.code, 122);
   EXPECT_THAT(end.err, StartsWith("1\n2\n"));
   const auto result = status()["job"]["result"];
@@ -164,7 +164,7 @@ TEST_F(LockctlSchedule, StopsARunAtItsMaximumAndKeepsTheEndOfItsErrors) {
   EXPECT_EQ(result["reason"], "overlong");
   EXPECT_EQ(call({"--keep-stderr", "--again"}, "seq 100 >&2; false").code, 1);
   EXPECT_THAT(status()["job"]["result"]["stderr"].get<std::string>(), StartsWith("81\n82\n"));
-  EXPECT_EQ(world::ctl({"once", "--max-hold", "1s", world::fresh_name(), "--", "sleep", "300"}).code, 122);
+  EXPECT_EQ(world::ctl({"once", "--max-hold", "9s", world::fresh_name(), "--", "sleep", "300"}).code, 122);
 }
 
 TEST_F(LockctlSchedule, DoesNotRunAgainWhileItRuns) {

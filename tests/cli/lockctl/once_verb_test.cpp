@@ -206,10 +206,10 @@ TEST(LockctlOnce, SaysNothingButTheResultWhenQuiet) {
 
 TEST(LockctlOnce, AnotherRunsWhenTheRunnerIsKilledAndIsToldItsAttempt) {
   const auto name = world::fresh_name(), pid = file();
-  world::Running runner(world::ctl_words(once({"-t", "2s", name}, "echo $$ > " + pid + "; sleep 300")), {},
+  world::Running runner(world::ctl_words(once({"-t", "9s", name}, "echo $$ > " + pid + "; sleep 300")), {},
                         world::folder());
   ASSERT_TRUE(eventually([&] { return world::pid_in(pid) != 0; }));
-  world::Running next(world::ctl_words(once({"-t", "2s", name}, "echo attempt $LOCKD_ATTEMPT")), {},
+  world::Running next(world::ctl_words(once({"-t", "9s", name}, "echo attempt $LOCKD_ATTEMPT")), {},
                       world::folder());
   ASSERT_TRUE(world::waits(name, 1));
   runner.signal(SIGKILL);
@@ -242,13 +242,13 @@ TEST(LockctlOnce, ExitsWith120WhereAllAttemptsEndedWithoutAnOutcome) {
   const auto name = world::fresh_name(), pid = file();
   {
     world::Running runner(
-        world::ctl_words(once({"-t", "2s", "--retries", "0", name}, "echo $$ > " + pid + "; sleep 300")), {},
+        world::ctl_words(once({"-t", "9s", "--retries", "0", name}, "echo $$ > " + pid + "; sleep 300")), {},
         world::folder());
     ASSERT_TRUE(eventually([&] { return world::pid_in(pid) != 0; }));
     runner.signal(SIGKILL);
     EXPECT_EQ(runner.wait().code, 1000 + SIGKILL);
   }
-  const auto end = ctl(once({"-t", "2s", "--retries", "0", name}, "echo never"));
+  const auto end = ctl(once({"-t", "9s", "--retries", "0", name}, "echo never"));
   EXPECT_EQ(end.code, 120) << end.out << end.err;
   EXPECT_EQ(end.out, "");
   EXPECT_NE(end.err.find("--clear"), std::string::npos) << end.err;

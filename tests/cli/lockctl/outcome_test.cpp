@@ -33,11 +33,11 @@ const Ending kEndings[] = {
     {"NotFound", "-- /no/such/command", 127, "failed", 127, "pending"},
     {"NotExecutable", "-- /dev/null", 126, "failed", 126, "pending"},
     {"Interrupt", "-- sh -c 'echo $$ >$F.work; exec sleep 600'", 143, "failed", 143, "pending"},
-    {"LostLock", "-t 3s -- sh -c '$L break $N --token $LOCKD_TOKEN --reason test --now; exec sleep 600'", 122,
+    {"LostLock", "-t 9s -- sh -c '$L break $N --token $LOCKD_TOKEN --reason test --now; exec sleep 600'", 122,
      "lost", 122, "pending"},
-    {"MaxHold", "--max-hold 2s -- sleep 600", 122, "lost", 122, "failed"},
+    {"MaxHold", "--max-hold 9s -- sleep 600", 122, "lost", 122, "failed"},
     {"StoppedWork", "--leftover-wait 100ms -- sh -c 'sleep 600 &'", 0, "done", 0, "done", "were stopped"},
-    {"WorkStoppedAtMaxHold", "--max-hold 3s -- sh -c 'sleep 600 &'", 0, "done", 0, "done", "were stopped"},
+    {"WorkStoppedAtMaxHold", "--max-hold 9s -- sh -c 'sleep 600 &'", 0, "done", 0, "done", "were stopped"},
     {"FullOutput", "-- /bin/echo out >/dev/full", 1, "failed", 125, "failed", "could not be written"},
 };
 

@@ -16,9 +16,8 @@ class OwnEntry : public ScriptFixture {
         "step() { echo $$ >$F.$1; until [ -e $F.$1.go ]; do sleep 0.02; done; }\n"
         "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
         "await_entries() { until $L -o json status $N | grep -Eq \"entries.: ?$1[,}]\"; do sleep 0.02; done; "
-        "}\n"
-        "keepers() { for p in $(pgrep -x lock-keeper); do "
-        "if grep -szxA1 -e --while-pid /proc/$p/cmdline | grep -qzx $$; then echo $p; fi; done; }\n");
+        "}\n" +
+            keepers_);
   }
   void write_helper(const std::string& flags) const {
     create("helper", ". $F.steps; t=$($L acquire " + flags + " $N); step $1; $L release $N --token $t");
@@ -78,9 +77,10 @@ TEST_F(OwnEntry, AScriptReleasesWhatItsExitedSubshellHasAcquiredForAJob) {
 }
 
 TEST_F(OwnEntry, EachRenewerEndsWithItsRelease) {
-  auto script = start_script(acquire_ + "outer=$(keepers); " + acquire_ + acquire_ +
-                             "$L release $N --token $t; $L release $N --token $t; "
-                             "until [ \"$(keepers)\" = $outer ]; do sleep 0.02; done; step end");
+  auto script =
+      start_script(acquire_ + "outer=$(keepers --while-pid $$); " + acquire_ + acquire_ +
+                   "$L release $N --token $t; $L release $N --token $t; "
+                   "until [ \"$(keepers --while-pid $$)\" = $outer ]; do sleep 0.02; done; step end");
   written_pid("end");
   EXPECT_EQ(status()["holder"]["entries"], 1);
   expect_clean_end(script);
@@ -159,8 +159,9 @@ TEST_F(OwnEntry, AReleaseInAnotherClusterLeavesTheRenewer) {
     for c in b a; do cd $F.$c; $program release db --token $t || exit; done
     for c in a b; do cd $F.$c; t=$($program acquire --while-pid $$ db); done
     cd $F.a; $program release db --token $t; . $F.steps
-    until [ $(keepers | wc -l) = 1 ]; do sleep 0.02; done
-    cd $F.b; $program release db --token $t; until [ $(keepers | wc -l) = 0 ]; do sleep 0.02; done)");
+    until [ $(keepers --while-pid $$ | wc -l) = 1 ]; do sleep 0.02; done
+    cd $F.b; $program release db --token $t
+    until [ $(keepers --while-pid $$ | wc -l) = 0 ]; do sleep 0.02; done)");
   const auto end = start("bash $F.sh").wait();
   EXPECT_EQ(end.code, 0);
   EXPECT_EQ(end.err, "");
@@ -277,7 +278,7 @@ TEST_F(OwnEntry, AScriptReleasesItsEntryAfterThatOfItsHelperHasExpired) {
   create("helper", ". $F.steps; t=$($L acquire -t 1m --max-hold 1s $N); await_entries 2");
   create("middle",
          ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper; $L release $N --token $t || exit; "
-         "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
+         "while [ -n \"$(keepers --while-pid $$)\" ]; do sleep 0.02; done");
   create("outer", "bash $F.middle && $L check $N >$F.log");
   for (const char* script : {"export LOCKD_TOKEN=$($L acquire -t 1m $N); bash $F.outer && $L release $N",
                              "$L run $N -- bash $F.outer"}) {
@@ -346,9 +347,10 @@ TEST_F(OwnEntry, AScriptThatHasReleasedWaitsForItsJob) {
 TEST_F(OwnEntry, AReleaseAsAnotherUserCausesNoReportOfALoss) {
   if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
   const auto end =
-      start_script("mkdir -p $F.home; cd $F.home; cp $L .; " + acquire_ + acquire_ +
-                   "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t; "
-                   "$L release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
+      start_script(
+          "mkdir -p $F.home; cd $F.home; cp $L .; " + acquire_ + acquire_ +
+          "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t; "
+          "$L release $N --token $t; while [ -n \"$(keepers --while-pid $$)\" ]; do sleep 0.02; done")
           .wait();
   EXPECT_EQ(end.code, 0);
   EXPECT_EQ(end.err, "");
@@ -360,7 +362,7 @@ TEST_F(OwnEntry, AReleaseAsAnotherUserEndsTheRenewerOfAnInnerEntry) {
       "helper",
       ". $F.steps; mkdir -p $F.home; cd $F.home; cp $L .; t=$($L acquire --max-hold 1h --while-pid $$ $N); "
       "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t; "
-      "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
+      "while [ -n \"$(keepers --while-pid $$)\" ]; do sleep 0.02; done");
   const auto end = start_script(acquire_ + "bash $F.helper && $L -q check $N --token $t").wait();
   EXPECT_EQ(end.code, 0);
   EXPECT_EQ(end.err, "");
@@ -385,10 +387,10 @@ TEST_F(OwnEntry, TheLatestEntryIsReleasedAfterAMoveBetweenGroups) {
   create("sh", R"(export LOCKCTL_CONFIG=none; unset LOCKD_ENDPOINTS; . $F.steps; set -e
     mkdir $F.c; cd $F.c; trap '$L -q dev down' EXIT; $L -q dev up --dir . --servers 1 >/dev/null
     $L groups set --manual; $L groups add; $L groups move $N 1
-    t=$($L acquire --while-pid $$ $N); outer=$(keepers); $L groups move $N 0
+    t=$($L acquire --while-pid $$ $N); outer=$(keepers --while-pid $$); $L groups move $N 0
     t=$($L acquire --while-pid $$ $N); $L release $N --token $t
-    until [ $(keepers | wc -l) = 1 ]; do sleep 0.02; done
-    [ $(keepers) = $outer ]; $L release $N --token $t)");
+    until [ $(keepers --while-pid $$ | wc -l) = 1 ]; do sleep 0.02; done
+    [ $(keepers --while-pid $$) = $outer ]; $L release $N --token $t)");
   const auto end = start("bash $F.sh").wait();
   EXPECT_EQ(end.code, 0) << end.err;
 }
@@ -444,14 +446,14 @@ TEST_F(OwnEntry, ACommandMayDowngradeItsRunAfterAHelper) {
 
 TEST_F(OwnEntry, AFailedRequestDoesNotHideALostLock) {
   auto script = start_script(
-      "t=$($L acquire -t 2s --while-pid $$ $N); $L -q break --now $N --token $t --reason test; $L -q "
+      "t=$($L acquire -t 9s --while-pid $$ $N); $L -q break --now $N --token $t --reason test; $L -q "
       "downgrade $N --token $t; step never");
   const auto end = script.wait();
   EXPECT_THAT(end.err, testing::HasSubstr("was lost"));
 }
 
 TEST_F(OwnEntry, AnInnerMaximumStopsOnlyTheInnerScript) {
-  create("helper", ". $F.steps; t=$($L acquire --while-pid $$ --max-hold 1s $N); step never");
+  create("helper", ". $F.steps; t=$($L acquire --while-pid $$ --max-hold 9s $N); step never");
   auto script = start_script(acquire_ + "{ bash $F.helper; } 2>$F.log; step end");
   written_pid("end");
   EXPECT_THAT(read("log"), testing::HasSubstr("--max-hold reached"));

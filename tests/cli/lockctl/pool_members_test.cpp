@@ -154,7 +154,7 @@ TEST_F(PoolVerb, LockingThePoolsOwnNameGetsAHint) {
 
 TEST_F(PoolVerb, AnElectedCommandMovesToAnotherMemberWhenItsHoldIsBroken) {
   auto worker = start(
-      "exec lockctl elect -t 1s --pool rigs -- sh -c 'echo $LOCKD_LOCK; [ $LOCKD_LOCK = b ] || sleep 60'");
+      "exec lockctl elect -t 9s --pool rigs -- sh -c 'echo $LOCKD_LOCK; [ $LOCKD_LOCK = b ] || sleep 60'");
   ASSERT_TRUE(world::eventually([&] { return worker.out() == "a\n"; }));
   out("lockctl pool drain rigs a --reason test && lockctl break a --reason test --token " +
       status("a")["holder"]["token"].dump());

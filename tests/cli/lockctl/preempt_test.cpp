@@ -9,7 +9,7 @@ using Preempt = ScriptFixture;
 
 TEST_F(Preempt, StartsWhenTheHolderHasStopped) {
   auto older = start(
-      "$L run -t 3s $N sh -c 'trap \"echo stopped >>$F.log; exit\" TERM; echo $$ >$F.work; "
+      "$L run -t 9s $N sh -c 'trap \"echo stopped >>$F.log; exit\" TERM; echo $$ >$F.work; "
       "while sleep 0.02; do :; done; sleep 5'");
   written_pid("work");
   const auto newer = start("$L run --preempt $N sh -c 'echo started >>$F.log'").wait();
@@ -21,7 +21,7 @@ TEST_F(Preempt, StartsWhenTheHolderHasStopped) {
 }
 
 TEST_F(Preempt, StopsAScriptThatHasPreemptedOthers) {
-  const std::string acquire = "$L acquire -t 3s --preempt --while-pid $$ $N >/dev/null && ";
+  const std::string acquire = "$L acquire -t 9s --preempt --while-pid $$ $N >/dev/null && ";
   auto older = start("exec 9>$F.file; " + acquire + "flock 9 && " + work_);
   written_pid("work");
   EXPECT_EQ(start(acquire + "flock -n $F.file true").wait().code, 0);

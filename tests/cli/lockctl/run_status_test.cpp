@@ -29,7 +29,7 @@ TEST_F(RunStatus, StaysAfterASuccessfulCommandAndSaysThatItsWriterHasLeft) {
 
 TEST_F(RunStatus, IsLostAfterLockctlWasKilled) {
   create("sh", work_);
-  auto run = start("exec $L run --status -t 1s $N -- sh $F.sh");
+  auto run = start("exec $L run --status -t 9s $N -- sh $F.sh");
   written_pid("work");
   EXPECT_EQ(state(), "running");
   auto waiter = start("exec $L status $N --wait");
@@ -82,10 +82,10 @@ TEST_F(RunStatus, OfAnEarlierHoldIsIgnoredOnRequest) {
 
 TEST_F(RunStatus, IsNotAwaitedFromAHoldThatHasEndedWithoutOne) {
   ASSERT_EQ(exit_code_of("$L run --status $N -- true"), 0);
-  const auto end = start("$L acquire -t 5s $N && $L status $N --wait --current").wait();
+  const auto end = start("$L acquire -t 9s $N && $L status $N --wait --current").wait();
   EXPECT_EQ(end.code, 1);
   EXPECT_THAT(end.err, HasSubstr("has written no outcome"));
-  EXPECT_EQ(exit_code_of("t=$($L acquire -t 5s $N) && $L status $N --set migrating --token $t && "
+  EXPECT_EQ(exit_code_of("t=$($L acquire -t 9s $N) && $L status $N --set migrating --token $t && "
                          "$L status $N --wait --current"),
             1);
 }

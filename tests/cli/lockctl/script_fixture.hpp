@@ -23,13 +23,23 @@ class ScriptFixture : public testing::Test {
   [[nodiscard]] bool becomes_free() const {
     return world::eventually([&] { return !is_held(); });
   }
-  // A second of rising time shows that the hold is kept. The shortest leases are renewed every 333 ms.
+  // A second of rising time shows that the hold is not released.
   [[nodiscard]] bool stays_held() const {
     const auto held_for = [&] { return status()["holder"]["held_for_ms"]; };
     const auto first = held_for();
     return first.is_number() &&
            world::eventually([&] { return !is_held() || held_for() > first.get<std::int64_t>() + 1000; }) &&
            is_held();
+  }
+  // Also waits for a renewal after that second. It moves the end of the lease.
+  [[nodiscard]] bool stays_renewed() const {
+    const auto lease_end = [&] {
+      const auto holder = status()["holder"];
+      return holder.is_null() ? 0 : holder.at("held_for_ms").get<int>() + holder.at("left_ms").get<int>();
+    };
+    if (!stays_held()) return false;
+    const int first = lease_end();
+    return world::eventually([&] { return lease_end() > first + 1000; });
   }
   [[nodiscard]] bool gets_a_waiter() const {
     return world::eventually([&] { return status()["waiters"] == 1; });
@@ -50,6 +60,10 @@ class ScriptFixture : public testing::Test {
     ASSERT_EQ(world::ctl({"break", name_, "--token", token, "--reason", "a test"}).code, 0);
   }
 
+  // Defines `keepers FLAG VALUE`, which prints the lease renewers of the lockctl that had these arguments.
+  const std::string keepers_ =
+      "keepers() { for p in $(pgrep -f -- \" $1 $2( |\\$)\"); do "
+      "! grep -qsx lock-keeper /proc/$p/comm || echo $p; done; }\n";
   // A foreground command that runs until $F.finish exists.
   const std::string work_ = "sh -c 'echo $$ >$F.work; until [ -e $F.finish ]; do sleep 0.02; done'; true";
   const std::string name_ = world::fresh_name();

@@ -92,7 +92,7 @@ TEST(StatusHints, OfferABreakBeforeARelease) {
 
 TEST(StatusHints, StopARunningHolder) {
   const auto name = world::fresh_name();
-  world::Running holder(world::ctl_words({"run", "-t", "3s", name, "--", "sleep", "300"}), {},
+  world::Running holder(world::ctl_words({"run", "-t", "9s", name, "--", "sleep", "300"}), {},
                         world::folder());
   ASSERT_TRUE(becomes_held(name));
   follow({"status", name}, 1);
@@ -110,7 +110,7 @@ TEST(StatusHints, FreeABrokenHoldThatStillBlocks) {
 
 TEST(StatusHints, SayThatALockDelayEndsOnlyWithTime) {
   const auto name = world::fresh_name();
-  ASSERT_EQ(ctl({"acquire", "-t", "300ms", "--lock-delay", "10m", name}).code, 0);
+  ASSERT_EQ(ctl({"acquire", "-t", "9s", "--lock-delay", "10m", name}).code, 0);
   EXPECT_TRUE(world::eventually([&] {
     return ctl({"status", name}).out.find("lock delay of a hold") != std::string::npos;
   }));

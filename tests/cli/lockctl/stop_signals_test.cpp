@@ -86,7 +86,7 @@ TEST_F(StopSignals, ReachOnlyTheCommandInTheMixedMode) {
 }
 
 TEST_F(StopSignals, EndAnElectionAlthoughTheLockIsLostAfterwards) {
-  auto run = start("exec $L -q elect -t 2s $N -- bash $F.counter");
+  auto run = start("exec $L -q elect -t 9s $N -- bash $F.counter");
   written_pid("pid");
   run.signal(SIGTERM);
   ASSERT_TRUE(world::eventually([&] { return !read("signals").empty(); }));
@@ -166,9 +166,9 @@ TEST_F(StopSignals, ThatALeftoverProcessSendsDoNotChangeTheExitCode) {
 }
 
 TEST_F(StopSignals, AreNotCausedByAStalledStandardError) {
-  create("sh", "head -c 65536 /dev/zero >&2; (sleep 3; echo $$ >$F.finished) &");
+  create("sh", "head -c 65536 /dev/zero >&2; (sleep 10; echo $$ >$F.finished) &");
   auto run = start(
-      "set -o pipefail; $L run -t 1s $N -- sh $F.sh 2>&1 | { until [ -e $F.go ]; do sleep 0.02; done; cat "
+      "set -o pipefail; $L run -t 9s $N -- sh $F.sh 2>&1 | { until [ -e $F.go ]; do sleep 0.02; done; cat "
       ">/dev/null; }");
   written_pid("finished");
   create("go");
@@ -191,7 +191,7 @@ TEST_F(StopSignals, AStalledStandardErrorDoesNotDelayAcquireBeyondItsLease) {
 TEST_F(StopSignals, ThatAReapedSubscriptHasSentDoNotEndElect) {
   create("daemon", "trap 'kill 0' EXIT; echo $$ >$F.pid; sleep 100 & wait");
   create("sh", "trap : TERM; echo $LOCKD_TOKEN >$F.token; bash $F.daemon; exit $?");
-  auto elect = start("exec setsid nice $L -q elect -t 1s $N -- bash $F.sh 2>$F.log");
+  auto elect = start("exec setsid nice $L -q elect -t 9s $N -- bash $F.sh 2>$F.log");
   for (int round = 0; round < 8; ++round) {
     written_pid("pid");
     create("pid", "");

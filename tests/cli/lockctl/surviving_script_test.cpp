@@ -126,7 +126,7 @@ TEST_F(SurvivingScript, DoesNotReacquireTheOriginalOfALockThatItHoldsInARestored
 TEST_F(SurvivingScript, IsToldOfALossAfterItsReleaseInARestoredCopy) {
   std::optional<lockd_test::Program> copy;
   EXPECT_EQ(run_around(
-                "exec 2>$F.loss; t=$($L acquire -n -t 6s --on-lost warn --while-pid $$ $N)" + back_up_,
+                "exec 2>$F.loss; t=$($L acquire -n -t 9s --on-lost warn --while-pid $$ $N)" + back_up_,
                 [&] { restore(copy, copy_address_); },
                 "$L -q break $N --token $t --reason test --now >/dev/null; LOCKD_ENDPOINTS=$COPY " +
                     release_ + "await_renewers 0; grep -c 'was lost' $F.loss || true"),

@@ -12,8 +12,8 @@ class Administration : public ListedServers {
  protected:
   void SetUp() override { start_all(); }
   // Returns both outputs.
-  std::string done(std::vector<std::string> words) const {
-    const auto end = ctl(std::move(words));
+  std::string done(const Arguments& words) const {
+    const auto end = ctl(words);
     EXPECT_EQ(end.code, 0) << end.err;
     return end.out + end.err;
   }
@@ -58,7 +58,7 @@ TEST_F(Administration, AnImportBringsExportedKeysBackExactly) {
   for (int i = 10'000; i < 22'000; ++i)
     lines.insert(lines.rfind('{'), R"({"key":"k)" + std::to_string(i) + R"(","value":")" +
                                        std::string(i % 5'000 == 0 ? 500'000 : i % 3, 'v') + "\"}\n");
-  std::ofstream(directory_ + "/keys") << lines;
+  std::ofstream(directory() + "/keys") << lines;
   done({"groups", "split", "kv:k15001"});
   done({"kv", "import", "keys"});
   EXPECT_TRUE(ctl({"kv", "export"}).out == lines);
@@ -68,9 +68,9 @@ TEST_F(Administration, AnImportBringsExportedKeysBackExactly) {
   EXPECT_THAT(done({"kv", "export", "k10001"}),
               testing::ContainsRegex(R"("left_ms":3[0-9]{6},"value":"newer")"));
 
-  std::ofstream(directory_ + "/keys") << R"({"key":"first","value":""})"
-                                         "\n"
-                                         R"({"key":"second"})";
+  std::ofstream(directory() + "/keys") << R"({"key":"first","value":""})"
+                                          "\n"
+                                          R"({"key":"second"})";
   const auto refused = ctl({"kv", "import", "keys"});
   EXPECT_EQ(refused.code, 2);
   EXPECT_THAT(refused.err, HasSubstr("keys:2: "));
@@ -79,13 +79,14 @@ TEST_F(Administration, AnImportBringsExportedKeysBackExactly) {
 
   // The second byte of this value is that of a line feed.
   const std::u16string wide = u"\uFEFF{\"key\":\"wide\",\"value\":\"\u0A05\"}\r\n";
-  std::ofstream(directory_ + "/keys").write(reinterpret_cast<const char*>(wide.data()), 2 * std::ssize(wide));
+  std::ofstream(directory() + "/keys")
+      .write(reinterpret_cast<const char*>(wide.data()), 2 * std::ssize(wide));
   done({"kv", "import", "keys"});
   EXPECT_EQ(ctl({"kv", "get", "wide"}).out, "\u0A05");
 }
 
 TEST_F(Administration, TheServersTogetherCountEachWaitAndHoldOnce) {
-  done({"acquire", "-t", "2s", "deploy"});
+  done({"acquire", "-t", "9s", "deploy"});
   done({"run", "deploy", "--", "true"});
   const auto total = [&](const std::string& name) {
     double sum = 0;
@@ -98,7 +99,7 @@ TEST_F(Administration, TheServersTogetherCountEachWaitAndHoldOnce) {
   EXPECT_EQ(total("lockd_wait_seconds_count"), 2);
   EXPECT_GT(total("lockd_wait_seconds_sum"), 0);
   EXPECT_EQ(total("lockd_hold_seconds_count"), 2);
-  EXPECT_GE(total("lockd_hold_seconds_sum"), 2);
+  EXPECT_GE(total("lockd_hold_seconds_sum"), 9);
 }
 
 }  // namespace

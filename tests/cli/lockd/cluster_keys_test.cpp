@@ -127,7 +127,7 @@ TEST_F(ClusterKeys, TheClientAndTheServerReportAnExpiry) {
   EXPECT_THAT(exits(0, "lockctl cluster client guest --days 2; lockctl --config guest.bundle ls"),
               HasSubstr("the certificate of guest expires"));
   EXPECT_LE(std::stoi(exits(0, metric)), 2 * 86400);
-  EXPECT_TRUE(servers_[1]->says("the certificate of the client guest expires"));
+  EXPECT_TRUE(program(1).says("the certificate of the client guest expires"));
 }
 
 TEST_F(ClusterKeys, EveryInterruptedCommandCanBeRepeated) {

@@ -16,10 +16,10 @@ class ClusterSetup : public ListedServers {
     const std::string path = LOCKD_BINARY_DIR ":" + std::string(std::getenv("PATH"));
     return world::Running({"sh", "-ec", command},
                           {{"PATH", path},
-                           {"XDG_CONFIG_HOME", directory_ + "/home"},
+                           {"XDG_CONFIG_HOME", directory() + "/home"},
                            {"LOCKD_ENDPOINTS", ""},
                            {"LOCKCTL_CONFIG", ""}},
-                          directory_)
+                          directory())
         .wait();
   }
   // Returns both outputs.
@@ -29,7 +29,7 @@ class ClusterSetup : public ListedServers {
     return end.out + end.err;
   }
   std::string config(int server) const {
-    return directory_ + "/etc" + std::to_string(server) + "/lockd.toml";
+    return directory() + "/etc" + std::to_string(server) + "/lockd.toml";
   }
   std::string setup(int server, int bundle) const {
     return "lockd setup - --config " + config(server) + " --data " + data(server) + " <" + host(bundle) +
@@ -38,11 +38,7 @@ class ClusterSetup : public ListedServers {
   static std::string init(int servers) {
     return "lockctl cluster init production " + address(1) + (servers == 2 ? " " + address(2) : "");
   }
-  Program& run(int server) {
-    servers_.erase(server);
-    return *(servers_[server] =
-                 std::make_unique<Program>(std::vector<std::string>{"--config", config(server)}));
-  }
+  Program& run(int server) { return launch(server, {"--config", config(server)}); }
   // Starts a server as the package does, and returns its address.
   std::string run_packaged(int server) {
     const auto own = host(server) + ":7902";
@@ -50,7 +46,7 @@ class ClusterSetup : public ListedServers {
     std::ofstream(config(server))
         << "# mine\ndata = \"" << data(server) << "\"\nlisten = \"" << own << "\"\nmembers = [\n  \"" << own
         << "\",\n]\nclock-tokens = true\n#cluster = \"example\"\nheartbeat = \"40ms\"";
-    EXPECT_TRUE(run(server).says("leader of term")) << servers_[server]->output();
+    EXPECT_TRUE(run(server).says("leader of term")) << program(server).output();
     return own;
   }
 };

@@ -18,7 +18,7 @@ constexpr std::pair<Port, const char*> kPorts[] = {
 class EveryPort : public CertifiedCluster {
  protected:
   void SetUp() override {
-    ASSERT_TRUE(start_alone({"--http", address(2), "--redis", address(3), "--socket", file("s")}));
+    ASSERT_TRUE(start_alone({"--http", at(2), "--redis", at(3), "--socket", file("s")}));
     ASSERT_TRUE(alice_runs({"access", "allow", "alice", "to", "administer"}));
     for (const std::string account : {"team", "other", "none"}) {
       issue(account, {.name = account, .alternatives = "", .usage = "clientAuth"});
@@ -43,12 +43,12 @@ class EveryPort : public CertifiedCluster {
                      bool by_key = false) const {
     const auto key = by_key || port == Port::socket ? keys_.at(account) : "";
     if (port == Port::redis)
-      return (by_key ? "REDISCLI_AUTH=" + key : "") + " redis-cli --no-raw --tls -h " + host_ + " -p 7703 " +
-             tls_of(account, by_key, "--cacert") + " " + request;
+      return (by_key ? "REDISCLI_AUTH=" + key : "") + " redis-cli --no-raw --tls -h " + host_ + " -p " +
+             std::to_string(Servers::port(3)) + " " + tls_of(account, by_key, "--cacert") + " " + request;
     if (port == Port::http)
       return "curl -sN --noproxy '*' -w ' status %{http_code}' " + tls_of(account, by_key, "--cacert") +
              (by_key ? " -H 'Authorization: Bearer " + key + "'" : "") + " -X " +
-             std::regex_replace(request, std::regex(" /(\\S*)"), " 'https://" + address(2) + "/$1'",
+             std::regex_replace(request, std::regex(" /(\\S*)"), " 'https://" + at(2) + "/$1'",
                                 std::regex_constants::format_first_only);
     const auto place =
         port == Port::socket ? "--endpoints unix:" + file("s") : tls_of(account, by_key, "--ca");
@@ -188,7 +188,7 @@ class OpenConnections : public EveryPort {
       const auto output = file("watcher" + std::to_string(watchers_.size()));
       watchers_.push_back(std::make_unique<world::Running>(
           Arguments{"/bin/sh", "-c", "exec env " + client(port, "team", request, by_key) + " >" + output},
-          world::Environment{{"LOCKD_ENDPOINTS", address(1)}}, folder_));
+          world::Environment{{"LOCKD_ENDPOINTS", at(1)}}, directory()));
       await_text(output, greeting);
     }
   }
@@ -207,7 +207,7 @@ TEST_F(OpenConnections, CloseWhenTheirAccessKeyIsRevoked) {
   const world::Running idle(
       {"/bin/sh", "-c",
        "exec env " + client(Port::redis, "team", "-r -1 -i 0.02 PING", true) + " >" + file("idle")},
-      {}, folder_);
+      {}, directory());
   await_text(file("idle"), "PONG");
   ASSERT_TRUE(alice_runs({"access", "revoke", "1"}));
   EXPECT_TRUE(logs(1, "by Redis: its access key was revoked"));
@@ -222,7 +222,7 @@ TEST_F(OpenConnections, DeliverToASubscriberOnlyWhatItMaySee) {
   world::Running subscriber(
       {"/bin/sh", "-c",
        "exec env " + client(Port::redis, "team", "PSUBSCRIBE '*'", false) + " >" + file("received")},
-      {}, folder_);
+      {}, directory());
   await_text(file("received"), "psubscribe");
   as_alice("SET other/secret 1");
   as_alice("SET team/visible 1");
@@ -263,12 +263,11 @@ TEST_F(EveryPort, ServesMetricsOverTheSocketWithoutAnAttemptAtThePort) {
 }
 
 TEST_F(EveryPort, LetsServersLearnEachOthersRedisAddressDespiteTheRules) {
-  start(2, Arguments{"--data", file("data2"), "--listen", address(4), "--redis", address(5), "--join",
-                     address(1)} +
-               flags_of("server"));
-  ASSERT_TRUE(logs(2, "the Redis master is " + address(3)));
+  launch(2, Arguments{"--data", file("data2"), "--listen", at(4), "--redis", at(5), "--join", at(1)} +
+                flags_of("server"));
+  ASSERT_TRUE(logs(2, "the Redis master is " + at(3)));
   const auto sentinels = client(Port::redis, "", "SENTINEL SENTINELS mymaster");
-  const auto wait = "until " + sentinels + " | grep -q " + address(5) + "; do sleep 0.02; done";
+  const auto wait = "until " + sentinels + " | grep -q " + at(5) + "; do sleep 0.02; done";
   EXPECT_EQ(run({"timeout", "20", "/bin/sh", "-c", wait}).code, 0);
 }
 
@@ -281,7 +280,7 @@ TEST_F(EveryPort, ReportsAnUnusableCertificate) {
 
 TEST_F(EveryPort, RefusesAClientThatOffersOnlyTls12) {
   if (!world::installed_or_skip("openssl")) return;
-  for (const auto& port : {address(1), address(2), address(3)}) {
+  for (const auto& port : {at(1), at(2), at(3)}) {
     SCOPED_TRACE(port);
     const auto connect = [&](const std::string& version) {
       return run({"openssl", "s_client", "-brief", version, "-connect", port, "-CAfile", file("alice.ca"),
@@ -312,11 +311,11 @@ TEST_F(EveryPort, KeepsOtherNamesOutOfTheDescriptionOfAHolder) {
 using RedisMonitor = CertifiedCluster;
 
 TEST_F(RedisMonitor, LeavesTheReloadOfCertificatesToTheServerWhileItRedialsAMember) {
-  const auto founder = flags_of("server") + Arguments{"--members", address(1) + "," + address(2)};
-  for (const int server : {1, 2}) start(server, place_of(server) + founder);
+  const auto founder = flags_of("server") + Arguments{"--members", at(1) + "," + at(2)};
+  for (const int server : {1, 2}) start(server, founder);
   for (const int server : {1, 2}) ASSERT_TRUE(logs(server, "serving on"));
-  servers_.clear();
-  start(1, place_of(1) + founder + Arguments{"--redis", address(3)});
+  kill_all();
+  start(1, founder + Arguments{"--redis", at(3)});
   ASSERT_TRUE(logs(1, "is unreachable"));
   issue("server", with_both_usages(host_));
   EXPECT_TRUE(logs(1, "reloaded the certificates"));

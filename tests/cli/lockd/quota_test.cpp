@@ -63,7 +63,7 @@ TEST_F(DiskQuota, WaitsWhenTheReserveIsNotEnough) {
 
 // A read waits for the entry that ends an expired lease.
 TEST_F(DiskQuota, ThatStopsAllWritesStillAllowsABackupAndNamesStaleReads) {
-  ASSERT_EQ(ctl({"acquire", "-t", "3s", "held"}).code, 0);
+  ASSERT_EQ(ctl({"acquire", "-t", "9s", "held"}).code, 0);
   set_quota_mib(0);
   EXPECT_NE(ctl({"--timeout", "500ms", "kv", "put", "during", std::string(63 << 10, '2')}).code, 0);
   world::Outcome read;

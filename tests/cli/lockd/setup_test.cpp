@@ -37,7 +37,7 @@ TEST_F(ClusterSetup, ReplacesAnUnusedServerAndGrowsAUsedOne) {
   exits(0, "lockctl --endpoints " + used + " kv put color blue; lockctl --endpoints " + unused + " ls");
   exits(0, init(2));
   EXPECT_THAT(exits(74, setup(2, 2)), HasSubstr("in use by another lockd"));
-  servers_.clear();
+  kill_all();
   EXPECT_THAT(exits(0, setup(2, 2)), HasSubstr("had never stored anything"));
   EXPECT_THAT(exits(0, setup(1, 1)), HasSubstr("`lockctl members address 1 " + address(1) + "`"));
   EXPECT_THAT(exits(0, "cat " + config(1)),
@@ -54,7 +54,7 @@ TEST_F(ClusterSetup, AddsServersAndRenewsOnlyWhatIsDue) {
   const auto first = exits(0, "cat " + host(1) + ".crt");
   exits(0, init(2) + "; " + setup(2, 2));
   EXPECT_THAT(exits(0, setup(1, 1)), HasSubstr("SIGHUP"));
-  servers_[1]->signal(SIGHUP);
+  program(1).signal(SIGHUP);
   EXPECT_EQ(exits(0, "cat etc1/server.crt"), first);
   run(2);
   exits(0, "lockctl health --wait 1m --voters 2");
@@ -109,10 +109,10 @@ TEST_F(ClusterSetup, FoundsOnceAndNamesTheCommandThatStartsAgain) {
   exits(0, init(1) + "; " + setup(1, 1));
   run(1);
   const auto token = std::stoull(exits(0, "lockctl health --wait 1m >/dev/null; lockctl -q acquire -t 1h x"));
-  servers_.clear();
+  kill_all();
   exits(0, "mv " + data(1) + " unmounted; " + setup(1, 1));
-  const auto command = "rm " + directory_ + "/etc1/state/founded";
-  ASSERT_TRUE(run(1).says("`" + command + "`")) << servers_[1]->output();
+  const auto command = "rm " + directory() + "/etc1/state/founded";
+  ASSERT_TRUE(run(1).says("`" + command + "`")) << program(1).output();
   exits(1, "test -e " + data(1) + "/lockd.db");
   exits(0, command);
   run(1);
@@ -122,13 +122,13 @@ TEST_F(ClusterSetup, FoundsOnceAndNamesTheCommandThatStartsAgain) {
 TEST_F(ClusterSetup, AStoreThatAVolumeHasHiddenIsNotServedAgain) {
   exits(0, init(1) + "; " + setup(1, 1));
   ASSERT_TRUE(run(1).says("leader of term"));
-  servers_[1]->signal(SIGTERM);
-  ASSERT_EQ(servers_[1]->exit_code(), 0);
+  program(1).signal(SIGTERM);
+  ASSERT_EQ(program(1).exit_code(), 0);
   exits(0, "mv " + data(1) + " hidden");
   run(1);
   exits(0, "lockctl health --wait 1m && lockctl acquire -t 1h x");
-  servers_[1]->signal(SIGTERM);
-  ASSERT_EQ(servers_[1]->exit_code(), 0);
+  program(1).signal(SIGTERM);
+  ASSERT_EQ(program(1).exit_code(), 0);
   exits(0, "test -e etc1/state/founded; rm -r " + data(1) + "; mv hidden " + data(1));
   expect_end(run(1), 78, "an earlier cluster");
 }
@@ -183,7 +183,7 @@ TEST_F(ClusterSetup, NothingAcceptsTheCertificateOfAnotherHost) {
   ASSERT_TRUE(run(1).says("leader of term"));
   exits(0, "cp other.example.crt etc1/server.crt; cp other.example.key etc1/server.key");
   const auto refusal = "not valid for " + host(1);
-  EXPECT_TRUE(servers_[1]->says("keeping the previous ones: the certificate is " + refusal));
+  EXPECT_TRUE(program(1).says("keeping the previous ones: the certificate is " + refusal));
   exits(0, "lockctl run x -- true");
   EXPECT_THAT(exits(78, "lockd check --config " + config(1)), HasSubstr(refusal));
   expect_end(run(1), 78, refusal);
@@ -197,14 +197,14 @@ TEST_F(ClusterSetup, FilesWithDataAreForTheirOwnerAlone) {
   ::umask(former);
   const auto readable = "find history " + data(1) + " -type f -perm /77";
   EXPECT_EQ(exits(0, readable), "");
-  servers_.clear();
+  kill_all();
   exits(0, "chmod 644 " + data(1) + "/lockd.db*");
   ASSERT_TRUE(run(1).says("serving on"));
   EXPECT_EQ(exits(0, readable), "");
 }
 
 TEST_F(ClusterSetup, TheSocketHasItsMode) {
-  const auto socket = directory_ + "/socket";
+  const auto socket = directory() + "/socket";
   EXPECT_TRUE(start(1, {"--members", at(1), "--socket", socket, "--socket-mode", "660"}).says("serving on"));
   EXPECT_EQ(exits(0, "stat -c %a socket"), "660\n");
   for (const char* mode : {"rw", "680", "1777"})
@@ -231,8 +231,8 @@ TEST_F(ClusterSetup, AReloadAndACheckRefuseWhatAStartRefuses) {
     ASSERT_TRUE(run(1).says("leader of term"));
     std::ofstream(config(1), std::ios::app) << "\n" << lines << "\n";
     EXPECT_THAT(exits(code, check), HasSubstr(text));
-    servers_[1]->signal(SIGHUP);
-    EXPECT_TRUE(servers_[1]->says("cannot reload")) << servers_[1]->output();
+    program(1).signal(SIGHUP);
+    EXPECT_TRUE(logs(1, "cannot reload"));
     expect_end(run(1), code, text);
   }
 }

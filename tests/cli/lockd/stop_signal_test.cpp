@@ -22,7 +22,7 @@ TEST_P(EarlyStop, ExitsWithZeroWhileFoundingAndStartsAgain) {
     ASSERT_TRUE(world::eventually([&] { return std::filesystem::exists(data(1)); }));
     server.signal(GetParam());
     ASSERT_EQ(server.exit_code(), 0) << server.output();
-    ASSERT_TRUE(start(1, {"--members", at(1)}).says("leader of term")) << servers_[1]->output();
+    ASSERT_TRUE(start(1, {"--members", at(1)}).says("leader of term")) << program(1).output();
     lose_volume(1);
   }
 }

@@ -13,12 +13,12 @@ class Successor : public ListedServers {
  protected:
   world::Outcome ctl_with(const std::string& endpoints, std::vector<std::string> words) const {
     words.insert(words.begin(), {world::lockctl(), "--endpoints", endpoints});
-    return world::Running(std::move(words), {}, directory_).wait();
+    return world::Running(std::move(words), {}, directory()).wait();
   }
   // The first server is recovered and grants a lock, and then the others start on their old data.
   void recover_and_return(const std::vector<std::string>& words) {
     start_all();
-    servers_.clear();
+    kill_all();
     Program recovery({"recover", "--data", data(1), "--yes", "--grant-after", "now"});
     ASSERT_EQ(recovery.exit_code(), 0) << recovery.output();
     ASSERT_TRUE(start(1, words).says("leader of term"));
@@ -53,7 +53,7 @@ TEST_F(Successor, StopsOldServersWithoutAListUntilItsAddressIsEmpty) {
   lose_volume(1);
   expect_no_grant_by_old_servers();
   start(1);
-  for (const int old : {2, 3}) EXPECT_TRUE(servers_[old]->says("granting again")) << servers_[old]->output();
+  for (const int old : {2, 3}) EXPECT_TRUE(logs(old, "granting again"));
   EXPECT_EQ(ctl({"acquire", "-w", "30s", "deploy"}).code, 0);
 }
 
@@ -63,18 +63,18 @@ TEST_F(Successor, DoesNotKeepOldServersFromRecordingAJobThatIsRunning) {
   const auto old = at(2) + "," + at(3);
   world::Running job({world::lockctl(), "--endpoints", old, "once", "job", "--", "sh", "-c",
                       "touch started; until [ -e suspended ]; do sleep 0.05; done"},
-                     {}, directory_);
-  ASSERT_TRUE(world::eventually([&] { return std::filesystem::exists(directory_ + "/started"); }));
+                     {}, directory());
+  ASSERT_TRUE(world::eventually([&] { return std::filesystem::exists(directory() + "/started"); }));
   lose_volume(1);
   Program restore(
-      {"restore", directory_ + "/saved", "--data", data(1), "--listen", at(1), "--grant-after", "now"});
+      {"restore", directory() + "/saved", "--data", data(1), "--listen", at(1), "--grant-after", "now"});
   ASSERT_EQ(restore.exit_code(), 0) << restore.output();
   // The restored server sees no leader while the old servers are paused.
-  for (const int server : {2, 3}) servers_[server]->signal(SIGSTOP);
+  for (const int server : {2, 3}) program(server).signal(SIGSTOP);
   ASSERT_TRUE(start(1, {}).says("serving on"));
-  for (const int server : {2, 3}) servers_[server]->signal(SIGCONT);
-  for (const int server : {2, 3}) ASSERT_TRUE(servers_[server]->says("granting nothing new"));
-  std::ofstream(directory_ + "/suspended").put('\n');
+  for (const int server : {2, 3}) program(server).signal(SIGCONT);
+  for (const int server : {2, 3}) ASSERT_TRUE(program(server).says("granting nothing new"));
+  std::ofstream(directory() + "/suspended").put('\n');
   EXPECT_EQ(job.wait().code, 0);
 }
 
@@ -83,20 +83,20 @@ TEST_F(Successor, RefusesToStartAtAMembersAddressWhileTheOldClusterHasALeader) {
   ASSERT_EQ(ctl({"backup", "saved"}).code, 0);
   ASSERT_EQ(ctl({"transfer", "1"}).code, 0);
   lose_volume(1);
-  Program restore({"restore", directory_ + "/saved", "--data", data(1), "--listen", at(1)});
+  Program restore({"restore", directory() + "/saved", "--data", data(1), "--listen", at(1)});
   ASSERT_EQ(restore.exit_code(), 0) << restore.output();
   expect_end(start(1, {}), 78, "still has a leader");
   expect_end(start(1), 78, "still has a leader");
   EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 0);
-  servers_.clear();
-  EXPECT_TRUE(start(1).says("leader of term")) << servers_[1]->output();
+  kill_all();
+  EXPECT_TRUE(start(1).says("leader of term")) << program(1).output();
 }
 
 TEST_F(Successor, AtAListedAddressThatIsNoMembersStopsOnlyTheClientsThatAreGivenIt) {
   start_all();
   ASSERT_EQ(ctl({"backup", "saved"}).code, 0);
   Program restore(
-      {"restore", directory_ + "/saved", "--data", data(4), "--listen", at(4), "--grant-after", "now"});
+      {"restore", directory() + "/saved", "--data", data(4), "--listen", at(4), "--grant-after", "now"});
   ASSERT_EQ(restore.exit_code(), 0) << restore.output();
   ASSERT_TRUE(start(4, {}).says("leader of term"));
   for (const int server : {1, 2, 3})

@@ -3,15 +3,13 @@
 #include <csignal>
 #include <filesystem>
 #include <gtest/gtest.h>
-#include <map>
-#include <memory>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "core/base/level.hpp"
 #include "tests/cli/lockctl_world.hpp"
-#include "tests/cli/lockd_program.hpp"
 #include "tests/cli/released.hpp"
+#include "tests/cli/servers.hpp"
 #include "tests/net/loopback.hpp"
 #include "tests/net/test_ca.hpp"
 
@@ -23,42 +21,30 @@ namespace fs = std::filesystem;
 constexpr std::uint64_t kBaseline = base::kLevelBaseline.value, kNewestLevel = base::kLevelNewest.value;
 
 // Runs three servers and replaces them one by one, as an operator does.
-class Upgrade : public testing::Test {
+class Upgrade : public testing::Test, protected Servers {
  protected:
-  virtual std::string release() const { return "0.6.0"; }
+  virtual std::string release() const { return "0.7.0"; }
   void SetUp() override {
     const auto released = released_programs(release());
     if (!released) GTEST_SKIP() << released.error();
     released_ = released.value();
-    fs::create_directories(root_);
   }
 
   std::string old_program(const std::string& name) const { return (released_ / name).string(); }
   static std::string new_program(const std::string& name) { return LOCKD_BINARY_DIR "/" + name; }
 
-  static std::string at(int server) {
-    return testing_net::own_loopback_address() + ":" + std::to_string(7610 + server);
+  void start(int server, const std::string& lockd, const Arguments& more = {}) {
+    Servers::start(server, cluster_flags_ + more, lockd);
+    EXPECT_TRUE(logs(server, "serving on"));
   }
-  static std::string all() { return at(1) + "," + at(2) + "," + at(3); }
-
-  void launch(int server, const std::string& program, const std::vector<std::string>& more = {}) {
-    std::vector<std::string> arguments{"--data", (root_ / std::to_string(server)).string(), "--listen",
-                                       at(server)};
-    arguments.insert(arguments.end(), cluster_flags_.begin(), cluster_flags_.end());
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    servers_[server] = std::make_unique<Program>(arguments, std::map<std::string, std::string>(), program);
+  void start_all(const std::string& lockd, const Arguments& more = {}) {
+    for (int server = 1; server <= 3; ++server) Servers::start(server, cluster_flags_ + more, lockd);
+    for (int server = 1; server <= 3; ++server) EXPECT_TRUE(logs(server, "serving on"));
   }
-  void start(int server, const std::string& program, const std::vector<std::string>& more = {}) {
-    launch(server, program, more);
-    EXPECT_TRUE(servers_[server]->says("serving on")) << servers_[server]->output();
-  }
-  void start_all(const std::string& program) {
-    for (int server = 1; server <= 3; ++server) start(server, program);
-  }
-  void replace(int server, const std::string& program, const std::vector<std::string>& more = {}) {
-    servers_.at(server)->signal(SIGTERM);
-    EXPECT_EQ(servers_.at(server)->exit_code(), 0) << servers_.at(server)->output();
-    start(server, program, more);
+  void replace(int server, const std::string& lockd, const Arguments& more = {}) {
+    program(server).signal(SIGTERM);
+    EXPECT_EQ(program(server).exit_code(), 0) << program(server).output();
+    start(server, lockd, more);
   }
   // Returns the TLS flags of a server.
   std::vector<std::string> certified(int server) {
@@ -68,16 +54,16 @@ class Upgrade : public testing::Test {
                            .usage = "serverAuth,clientAuth"});
   }
   std::vector<std::string> flags_of(const std::string& name, const testing_net::CertificateSpec& spec) {
-    const auto files = testing_net::write_files((root_ / name).string(), ca_.issue(spec), ca_.certificate());
+    const auto files = testing_net::write_files(directory() + "/" + name, ca_.issue(spec), ca_.certificate());
     return {"--cert", files.certificate, "--key", files.key, "--ca", files.authorities};
   }
-  void replace_all(const std::string& program, const std::vector<std::string>& more = {}) {
-    for (int server = 1; server <= 3; ++server) replace(server, program, more);
+  void replace_all(const std::string& lockd, const Arguments& more = {}) {
+    for (int server = 1; server <= 3; ++server) replace(server, lockd, more);
   }
 
   world::Outcome ctl(const std::string& lockctl, std::vector<std::string> arguments) const {
-    arguments.insert(arguments.begin(), {lockctl, "--endpoints", all()});
-    return world::Running(arguments, {}, root_.string()).wait();
+    arguments.insert(arguments.begin(), {lockctl, "--endpoints", list()});
+    return world::Running(arguments, {}, directory()).wait();
   }
   world::Outcome ctl(std::vector<std::string> arguments) const {
     return ctl(new_program("lockctl"), std::move(arguments));
@@ -106,10 +92,8 @@ class Upgrade : public testing::Test {
   }
 
   testing_net::TestCa ca_{"authority"};
-  const fs::path root_ = world::folder() + "/upgrade-" + world::fresh_name();
   fs::path released_;
-  std::vector<std::string> cluster_flags_{"--bootstrap", all()};
-  std::map<int, std::unique_ptr<Program>> servers_;
+  std::vector<std::string> cluster_flags_{"--bootstrap", list()};
 };
 
 TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd) {
@@ -126,11 +110,11 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
   EXPECT_NE(ctl(old_program("lockctl"), {"status", "build"}).out.find("done"), std::string::npos);
 
   // A downgrade is now impossible, and the old server reports that at once.
-  servers_.at(2)->signal(SIGTERM);
-  EXPECT_EQ(servers_.at(2)->exit_code(), 0);
-  Program back({"--data", (root_ / "2").string()}, {}, old_program("lockd"));
+  program(2).signal(SIGTERM);
+  EXPECT_EQ(program(2).exit_code(), 0);
+  Program back({"--data", data(2)}, {}, old_program("lockd"));
   EXPECT_EQ(back.exit_code(), 78);
-  const auto reason = "format " + std::to_string(kNewestLevel + 1) + ", but this version reads only 2 to 6";
+  const auto reason = "format " + std::to_string(kNewestLevel + 1) + ", but this version reads only 2 to 7";
   EXPECT_NE(back.output().find(reason), std::string::npos) << back.output();
 }
 
@@ -141,7 +125,7 @@ TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
   ASSERT_TRUE(reaches(kBaseline));
   const auto members = ctl({"members"});
   EXPECT_NE(
-      members.err.find("the cluster stays at feature level 5 while server 1, 2, 3 run with --hold-level"),
+      members.err.find("the cluster stays at feature level 6 while server 1, 2, 3 run with --hold-level"),
       std::string::npos)
       << members.err;
   replace_all(old_program("lockd"));
@@ -192,14 +176,14 @@ TEST_F(Upgrade, WorksWithAnOutdatedListAndDifferentNames) {
   }
   EXPECT_TRUE(reaches(kNewestLevel));
   EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 124);
-  EXPECT_TRUE(servers_[1]->says("--members lacks " + at(2)));
+  EXPECT_TRUE(program(1).says("--members lacks " + at(2)));
 }
 
 // Either release can be the first leader, which then writes the first entries.
 TEST_F(Upgrade, ServersOfBothReleasesFoundOneCluster) {
-  cluster_flags_ = {"--members", all(), "--clock-tokens=false"};
+  cluster_flags_ = {"--members", list(), "--clock-tokens=false"};
   for (int server = 1; server <= 3; ++server)
-    launch(server, server == 2 ? old_program("lockd") : new_program("lockd"));
+    Servers::start(server, cluster_flags_, server == 2 ? old_program("lockd") : new_program("lockd"));
   ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
   EXPECT_TRUE(reaches(kBaseline));
   for (const char* leader : {"1", "2"}) {
@@ -209,9 +193,9 @@ TEST_F(Upgrade, ServersOfBothReleasesFoundOneCluster) {
 }
 
 TEST_F(Upgrade, TheFirstNewLeaderRaisesALevelThatWasHeldBelowTheBaseline) {
-  for (int server = 1; server <= 3; ++server) start(server, old_program("lockd"), {"--hold-level"});
+  start_all(old_program("lockd"), {"--hold-level"});
   ASSERT_EQ(ctl(old_program("lockctl"), {"acquire", "-t", "1h", "deploy"}).code, 0);
-  ASSERT_EQ(level(), 1U);
+  ASSERT_EQ(level(), kBaseline - 1);
   replace(3, new_program("lockd"), {"--hold-level"});
   ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
   ASSERT_EQ(ctl({"transfer", "3"}).code, 0);
@@ -262,6 +246,7 @@ TEST_F(UpgradeOfGroups, ServesBothClientsAtEveryStepAndAtTheNewestLevel) {
   const auto refused = ctl(old_program("lockctl"), {"backup", "old.backup"});
   EXPECT_NE(refused.code, 0);
   EXPECT_NE(refused.err.find("upgrade the client"), std::string::npos) << refused.err;
+  EXPECT_FALSE(fs::exists(directory() + "/old.backup"));
 }
 
 TEST_F(UpgradeOfGroups, CanBeRolledBackWhileTheLevelIsHeld) {
@@ -292,15 +277,15 @@ TEST_P(UpgradeFromRelease, StoppedServersWithDifferingTailsKeepWhatWasAcknowledg
   ASSERT_TRUE(old_servers_are_healthy());
   ASSERT_EQ(old_ctl({"status", "early", "--set", "done"}).code, 0);
   ASSERT_EQ(old_ctl({"transfer", "1"}).code, 0);
-  servers_.erase(3);
+  kill(3);
   const auto held = old_ctl({"acquire", "-t", "1h", "deploy"});
   ASSERT_EQ(held.code, 0) << held.err;
   ASSERT_EQ(old_ctl({"status", "late", "--set", "done"}).code, 0);
-  servers_.erase(2);
+  kill(2);
   const std::vector<std::string> lost{
       old_program("lockctl"), "--endpoints", at(1), "--timeout", "500ms", "status", "lost", "--set", "done"};
-  ASSERT_NE(world::Running(lost, {}, root_.string()).wait().code, 0);
-  servers_.clear();
+  ASSERT_NE(world::Running(lost, {}, directory()).wait().code, 0);
+  kill_all();
 
   // The first majority has neither the longest log nor all acknowledged writes on both of its servers.
   for (const int server : {3, 2}) start(server, new_program("lockd"));
@@ -319,7 +304,7 @@ TEST_P(UpgradeFromRelease, StoppedServersWithDifferingTailsKeepWhatWasAcknowledg
 }
 
 INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease,
-                         testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"),
+                         testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"),
                          name_of_release);
 
 using ReleaseBelowTheBaseline = UpgradeFromRelease;
@@ -331,7 +316,7 @@ TEST_P(ReleaseBelowTheBaseline, IsRefusedAsAClient) {
        {std::vector<std::string>{"run", "a", "--", "echo", "ran"}, {"acquire", "a"}, {"status", "a"}}) {
     std::vector<std::string> arguments{old_program("lockctl"), "--endpoints", at(1)};
     arguments.insert(arguments.end(), command.begin(), command.end());
-    const auto refused = world::Running(arguments, {}, root_.string()).wait();
+    const auto refused = world::Running(arguments, {}, directory()).wait();
     EXPECT_GT(refused.code, 1) << command.front();
     EXPECT_EQ(refused.out, "");
     EXPECT_NE(refused.err.find("upgrade the client"), std::string::npos) << refused.err;
@@ -348,8 +333,7 @@ TEST_P(ReleaseBelowTheBaseline, IsRefusedAsAServerAndCanBeRolledBackTo) {
   EXPECT_NE(refused.err.find("stop all servers"), std::string::npos) << refused.err;
 
   replace(3, new_program("lockd"));
-  EXPECT_TRUE(servers_[3]->says("is refused: the server runs a lockd older than 0.5.0"))
-      << servers_[3]->output();
+  EXPECT_TRUE(logs(3, "is refused: the server runs a lockd older than 0.7.0"));
   // It does not follow the old leader, which would never get its replies.
   EXPECT_TRUE(world::eventually([&] {
     const auto health = ctl({"--output", "json", "health"}).out;
@@ -360,7 +344,8 @@ TEST_P(ReleaseBelowTheBaseline, IsRefusedAsAServerAndCanBeRolledBackTo) {
   EXPECT_TRUE(old_servers_are_healthy());
 }
 
-INSTANTIATE_TEST_SUITE_P(Every, ReleaseBelowTheBaseline, testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0"),
+INSTANTIATE_TEST_SUITE_P(Every, ReleaseBelowTheBaseline,
+                         testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"),
                          name_of_release);
 
 }  // namespace

@@ -176,7 +176,7 @@ Ran run_stale_writer(const std::string& fence) {
         false
       }
       if [ $RAFTSIM_CLIENT = 1 ]; then echo $$ >first; else await is_paused; fi
-      token=$(lockctl acquire -t 3s counter) && touch counter || exit
+      token=$(lockctl acquire -t 9s counter) && touch counter || exit
       value=$(access tail -n 1 counter)
       [ $RAFTSIM_CLIENT = 2 ] || { lockctl acquire -t 1h read; await test -s counter; }
       access sh -c "echo $((${value:-0} + 1)) >>counter"

@@ -246,7 +246,7 @@ TEST_F(Console, ShowsFailedRunsInRedAndMissedPeriods) {
 TEST_F(Console, ListsTheOtherNamesWhileAGroupIsDown) {
   start(3, {});
   auto& browser = open("#/servers");
-  ASSERT_TRUE(browser.shows("#body", "Feature level6"));
+  ASSERT_TRUE(browser.shows("#body", "Feature level7"));
   send("PATCH", "/v1/pools/rigs", {{"action", "add"}, {"members", {"rig1"}}});
   for (const std::string name : {"garden", "zoo"}) send("POST", "/v1/locks/" + name, {{"lease", "10m"}});
   const int follower = (leader_ + 1) % 3;

@@ -11,20 +11,11 @@
 #include <thread>
 #include <unistd.h>
 
-#include "core/base/level.hpp"
-#include "tests/isolation.hpp"
-
 namespace http_test {
 
 namespace {
 
 constexpr int kTimeoutMs = 20'000;
-
-// Each cluster gets twenty ports.
-int next_port() {
-  static int last = 7881;
-  return last += 20;
-}
 
 }  // namespace
 
@@ -119,61 +110,44 @@ std::string request(const std::string& method, const std::string& target, const 
 }
 
 Servers::Servers(int count, int started, std::vector<std::string> flags)
-    : first_port_(next_port()),
-      count_(count),
-      flags_(std::move(flags)),
-      programs_(static_cast<std::size_t>(count)) {
-  std::string pattern = (std::filesystem::temp_directory_path() / "lockd-http-XXXXXX").string();
-  EXPECT_NE(::mkdtemp(pattern.data()), nullptr);
-  folder_ = pattern;
+    : count_(count), flags_(std::move(flags)) {
   // A cluster is founded only when all its servers run. A partial one must not have elected a leader.
   const std::vector<std::string> no_election{"--election-min", "1m", "--election-max", "2m"};
-  for (int i = 0; i < count; ++i) launch(i, started < count ? no_election : flags_);
-  for (int i = 0; i < count; ++i) EXPECT_TRUE(program(i).says("serving on")) << program(i).output();
+  for (int i = 0; i < count; ++i) start_with(i, started < count ? no_election : flags_);
+  for (int i = 0; i < count; ++i) EXPECT_TRUE(logs(i, "serving on"));
   if (started < count) {
-    for (int i = 0; i < count; ++i) kill(i);
+    kill_all();
     for (int i = 0; i < started; ++i) start(i);
   }
   const bool is_plain = flags_.empty();
   if (started < count || !is_plain) return;
   leader();
-  for (int i = 0; i < count; ++i)
-    EXPECT_TRUE(program(i).says("feature level is now " + std::to_string(base::kLevelNewest.value)));
-}
-
-Servers::~Servers() {
-  programs_.clear();
-  std::filesystem::remove_all(folder_);
+  for (int i = 0; i < count; ++i) EXPECT_TRUE(reaches_newest_level(i));
 }
 
 std::string Servers::endpoints() const {
-  std::string all;
-  for (int i = 0; i < count_; ++i)
-    all += (i == 0 ? "" : ",") + testing_net::own_loopback_address() + ":" + std::to_string(port(i));
-  return all;
+  return count_ == 1 ? at(0) : at(0) + "," + list(count_ - 1);
 }
 
 void Servers::start(int server) {
-  launch(server, flags_);
-  EXPECT_TRUE(program(server).says("serving on")) << program(server).output();
+  start_with(server, flags_);
+  EXPECT_TRUE(logs(server, "serving on"));
 }
 
-void Servers::launch(int server, const std::vector<std::string>& flags) {
-  const auto at = testing_net::own_loopback_address() + ":";
-  std::vector<std::string> args = {"--data",    data(server).string(),
-                                   "--listen",  at + std::to_string(port(server)),
-                                   "--http",    at + std::to_string(http_port(server)),
-                                   "--members", endpoints(),
-                                   "--redis",   at + std::to_string(redis_port(server))};
-  args.insert(args.end(), flags.begin(), flags.end());
-  programs_.at(static_cast<std::size_t>(server)) = std::make_unique<lockd_test::Program>(std::move(args));
+void Servers::start_with(int server, const std::vector<std::string>& flags) {
+  const auto host = testing_net::own_loopback_address() + ":";
+  std::vector<std::string> all = {"--members", endpoints(),
+                                  "--http",    host + std::to_string(http_port(server)),
+                                  "--redis",   host + std::to_string(redis_port(server))};
+  all.insert(all.end(), flags.begin(), flags.end());
+  lockd_test::Servers::start(server, all);
 }
 
 int Servers::leader() {
   const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(kTimeoutMs);
   while (std::chrono::steady_clock::now() < end) {
     for (int i = 0; i < count_; ++i) {
-      if (!programs_.at(static_cast<std::size_t>(i))) continue;
+      if (!has(i)) continue;
       const auto ready = call("GET", "/ready", "", {}, i);
       if (ready.status == 200 && ready.json().value("role", "") == "leader") return i;
     }

@@ -3,13 +3,12 @@
 
 #include <filesystem>
 #include <map>
-#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "tests/cli/lockd_program.hpp"
+#include "tests/cli/servers.hpp"
 #include "tests/net/loopback.hpp"
 
 namespace http_test {
@@ -48,20 +47,20 @@ class Wire {
   std::string input_;
 };
 
-class Servers {
+// Numbers its servers from 0, and gives each a port for HTTP and one for Redis.
+class Servers : private lockd_test::Servers {
  public:
   // Founds a cluster of `count` servers, and runs `started` of them. If all run and there are no flags, it
   // waits for a leader and the newest feature level.
   explicit Servers(int count = 1, int started = 9, std::vector<std::string> flags = {});
-  ~Servers();
 
   int http_port(int server = 0) const { return port(server) + 10; }
   int redis_port(int server = 0) const { return port(server) + 5; }
   std::string endpoints() const;
-  lockd_test::Program& program(int server = 0) { return *programs_.at(static_cast<std::size_t>(server)); }
-  void kill(int server) { programs_.at(static_cast<std::size_t>(server)).reset(); }
+  lockd_test::Program& program(int server = 0) { return lockd_test::Servers::program(server); }
+  using lockd_test::Servers::kill;
   void start(int server);
-  std::filesystem::path data(int server) const { return folder_ / std::to_string(server); }
+  std::filesystem::path data(int server) const { return lockd_test::Servers::data(server); }
   // Waits for a leader and returns its index.
   int leader();
 
@@ -69,14 +68,10 @@ class Servers {
                 const Headers& headers = {}, int server = 0) const;
 
  private:
-  int port(int server) const { return first_port_ + server; }
-  void launch(int server, const std::vector<std::string>& flags);
+  void start_with(int server, const std::vector<std::string>& flags);
 
-  int first_port_;
   int count_;
   std::vector<std::string> flags_;
-  std::filesystem::path folder_;
-  std::vector<std::unique_ptr<lockd_test::Program>> programs_;
 };
 
 std::string lower(std::string text);

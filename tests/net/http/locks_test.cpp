@@ -111,9 +111,9 @@ TEST(HttpLocks, ThatAreHeldAreRefusedWithTheirHolder) {
 TEST(HttpLocks, ThatHaveExpiredAreNotGrantedToARetry) {
   const auto name = fresh_name();
   const auto headers = keyed("take");
-  ASSERT_EQ(server().call("POST", lock_path(name), R"({"lease": "500ms"})", headers).status, 200u);
+  ASSERT_EQ(server().call("POST", lock_path(name), R"({"lease": "9s"})", headers).status, 200u);
   ASSERT_EQ(server().call("POST", lock_path(name), R"({"wait": "1m"})").status, 200u);
-  const auto retry = server().call("POST", lock_path(name), R"({"lease": "500ms"})", headers);
+  const auto retry = server().call("POST", lock_path(name), R"({"lease": "9s"})", headers);
   EXPECT_EQ(retry.status, 409u) << retry.body;
   EXPECT_EQ(retry.code(), "lease_over");
 }

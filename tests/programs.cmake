@@ -1,10 +1,9 @@
 # Defines the test programs and their tiers. The target `tests` builds those of LOCKD_TEST_TIER, and ctest knows only
 # those. `tests_core_holder` builds the ones with tests in or below core/holder.
-include(GoogleTest)
 
 # GoogleTest and rapidcheck take longer to compile than the tests themselves, so each program is one unit.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
-set(test_libraries GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
+set(test_libraries GTest::gmock rapidcheck rapidcheck_gtest)
 add_custom_target(tests)
 add_custom_target(whole_test_programs)
 
@@ -35,11 +34,27 @@ endif()
 
 # Clang compiles unoptimized tests in less than half the time with this header. GCC gains nothing from it.
 if(LOCKD_MERGED AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # ccache keeps neither the header nor a test that uses it without this setting and -fno-pch-timestamp.
+  if(CCACHE)
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+  endif()
   add_library(test_headers OBJECT ${PROJECT_BINARY_DIR}/empty.cpp)
   target_include_directories(test_headers PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(test_headers PRIVATE ${test_libraries})
   target_precompile_headers(test_headers PRIVATE precompiled.hpp)
+  target_compile_options(test_headers PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
 endif()
+
+add_library(test_main STATIC EXCLUDE_FROM_ALL main.cpp)
+target_compile_options(test_main PRIVATE -O0)
+target_link_libraries(test_main PUBLIC GTest::gmock)
+
+# ctest reads batches.cmake, and then one call of it for each registration.
+set(ctest_calls ${CMAKE_CURRENT_BINARY_DIR}/calls.cmake)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/batches.cmake ${ctest_calls})
+add_custom_target(ctest_calls)
+file(GENERATE OUTPUT ${ctest_calls}
+  CONTENT "$<GENEX_EVAL:$<JOIN:$<TARGET_PROPERTY:ctest_calls,CALLS>,\n>>\n")
 
 # Makes `./dev test DIRECTORY` build the target, and likewise for the directories above.
 function(lockd_tested_by directory target)
@@ -68,12 +83,21 @@ function(lockd_suites result)
   set(${result} ${filter} PARENT_SCOPE)
 endfunction()
 
-# Gives ctest the tests of a program, each with its directory as a label. LOCKCTL_CONFIG=none keeps the machine's
-# lockctl configuration out of the tests.
+# Gives ctest the tests of a program that match the filter, each with its directory as a label. The further arguments
+# are the program's sources.
 function(lockd_register program directory filter)
   lockd_tested_by(${directory} ${program})
-  gtest_discover_tests(${program} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 TEST_FILTER ${filter}
-    PROPERTIES TIMEOUT 300 ENVIRONMENT LOCKCTL_CONFIG=none LABELS ${LOCKD_TEST_TIER}:${directory})
+  set(random_files "")
+  foreach(file ${ARGN})
+    file(STRINGS ${file} draws REGEX "RC_GTEST|[^a-z]rc::|getenv..LOCKD_FUZZ_|from_environment" LIMIT_COUNT 1)
+    if(draws)
+      list(APPEND random_files ${file})
+    endif()
+  endforeach()
+  lockd_suites(random ${random_files})
+  set_property(TARGET ctest_calls APPEND PROPERTY CALLS
+    "lockd_batches([[$<TARGET_FILE:${program}>]] ${LOCKD_TEST_TIER} ${directory} [[${filter}]] [[${random}]]
+      [[${PROJECT_BINARY_DIR}/reports]])")
 endfunction()
 
 # lockd_script_test(NAME DIRECTORY COMMAND ... [NEEDS TARGET...]) adds a slow test that is one command.
@@ -82,9 +106,9 @@ function(lockd_script_test name directory)
   if(LOCKD_TEST_TIER STREQUAL "quick")
     return()
   endif()
-  add_test(NAME ${name} COMMAND ${arg_COMMAND})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 600 ENVIRONMENT LOCKCTL_CONFIG=none
-    LABELS ${LOCKD_TEST_TIER}:${directory})
+  list(JOIN arg_COMMAND "]] [[" command)
+  set_property(TARGET ctest_calls APPEND PROPERTY CALLS
+    "lockd_command(${name} COMMAND [[${command}]] LABELS ${LOCKD_TEST_TIER}:${directory} WAITS)")
   foreach(target ${arg_NEEDS})
     lockd_tested_by(${directory} ${target})
   endforeach()
@@ -103,7 +127,7 @@ function(lockd_test_program program)
   else()
     target_compile_options(${program} PRIVATE -O0)
   endif()
-  target_link_libraries(${program} PRIVATE ${arg_LINKS} ${test_libraries})
+  target_link_libraries(${program} PRIVATE ${arg_LINKS} test_main ${test_libraries})
   if(NOT LOCKD_TEST_TIER STREQUAL "quick")
     list(APPEND arg_RUNS ${arg_SLOW_TESTS_RUN})
   endif()
@@ -157,9 +181,9 @@ function(lockd_tests folder)
     list(FILTER files INCLUDE REGEX "/tests/${directory}/[^/]+$")
     lockd_suites(suites ${files})
     if(suites)
-      lockd_register(${program} ${directory} "${suites}-${taken}")
+      lockd_register(${program} ${directory} "${suites}-${taken}" ${chosen})
       string(APPEND taken "${suites}:")
     endif()
   endforeach()
-  lockd_register(${program} ${folder} "*-${taken}")
+  lockd_register(${program} ${folder} "*-${taken}" ${chosen})
 endfunction()

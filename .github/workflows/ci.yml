@@ -42,11 +42,10 @@ jobs:
     container:
       image: debian:12
       # Tests mount file systems and create network namespaces. --init reaps the processes that they orphan.
-      options: --privileged --init
+      # Their files are in /dev/shm, whose default is small and allows no programs.
+      options: --privileged --init --tmpfs /dev/shm:exec,size=4g
     env:
       XDG_CACHE_HOME: /cache
-      # Each night the property tests get new cases, although the commit may be the same.
-      RC_PARAMS: ${{ github.event_name == 'schedule' && format('seed={0}', github.run_id) || '' }}
     steps:
       # Without git, the checkout is an archive with no repository.
       - name: Install git

@@ -139,7 +139,7 @@ void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
                         (failed ? ", " + std::to_string(failed) + " failed" : std::string()));
       };
       gather(how, results, seeds);
-      run_again(how, results, seeds.front());
+      if (!asked.skips_repeat) run_again(how, results, seeds.front());
     }
     const bool is_whole = !interrupted() || results.summary.seeds == seeds.size();
     if (how.file && is_whole) how.file->end(results);

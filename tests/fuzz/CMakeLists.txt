@@ -19,11 +19,10 @@ fuzz_library(fuzz_service
 # What raftsim parses.
 fuzz_library(fuzz_simulator SOURCES sim.cpp sim_outputs.cpp LINKS cli_raftsim history_writer)
 
-# Each program is one test of ctest: under a sanitizer, starting it once for each target would cost more than the cases.
 function(fuzz_tests name targets)
   add_executable(test_${name})
-  target_link_libraries(test_${name} PRIVATE fuzz_table fuzz_driver ${targets} GTest::gtest_main)
-  lockd_script_test(${name} fuzz COMMAND test_${name} NEEDS test_${name})
+  target_link_libraries(test_${name} PRIVATE fuzz_table fuzz_driver ${targets} test_main)
+  lockd_register(test_${name} fuzz * ${CMAKE_CURRENT_SOURCE_DIR}/fuzz_test.cpp)
 endfunction()
 fuzz_tests(fuzz fuzz_service)
 fuzz_tests(fuzz_sim fuzz_simulator)

@@ -9,7 +9,8 @@
 # Exit status: 0 no finding, 1 a finding.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-export LC_ALL=C
+# Huge pages make clang-tidy faster.
+export LC_ALL=C GLIBC_TUNABLES=glibc.malloc.hugetlb=1
 build=build/lint
 tidy=clang-tidy-22
 passed=${XDG_CACHE_HOME:-$HOME/.cache}/lockd-lint
@@ -54,7 +55,7 @@ clang-format --dry-run -Werror "${sources[@]}" || exit 1
 for project in cli/raftsim/page net/http/console packaging/github-action docs/examples; do
   tsc --project "$project" || exit 1
 done
-mypy --strict --cache-dir "$build/mypy" docs/examples || exit 1
+mypy --strict --cache-dir "$build/mypy" docs/examples tests/search || exit 1
 
 cmake --preset clang-debug -B "$build" >/dev/null
 mkdir -p "$passed"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints every skipped or disabled test with its message, and fails unless tests/skips.txt lists it.
 #
-#   tests/rules/check_skips.sh REPORT…             files of `ctest --output-junit` or of `--gtest_output=xml:`
+#   tests/rules/check_skips.sh REPORT…             files of `--gtest_output=xml:`
 #   tests/rules/check_skips.sh --subcommand NAME   `./dev NAME` has exited with 77
 #
 # Exit status: 0 every skip is listed, 1 one is not, 2 a report or the list cannot be used.
@@ -25,13 +25,10 @@ skipped_tests() {
     BEGIN { RS = "<testcase" }
     NR > 1 {
       tag = substr($0, 1, index($0, ">"))
-      name = attribute(tag, "name"); status = attribute(tag, "status"); result = attribute(tag, "result")
-      # Only GoogleTest writes a result. It gives the suite separately.
-      if (result != "") name = attribute(tag, "classname") "." name
-      if (status == "disabled" || result == "suppressed") message = "disabled"
-      else if (match($0, /: Skipped\n[^\n]*/) && status == "notrun") message = substr($0, RSTART + 10, RLENGTH - 10)
+      name = attribute(tag, "classname") "." attribute(tag, "name"); result = attribute(tag, "result")
+      if (result == "suppressed") message = "disabled"
       else if (match($0, /<skipped[^>]*>/)) message = attribute(substr($0, RSTART, RLENGTH), "message")
-      else if (status == "notrun" || result == "skipped") message = "no message"
+      else if (result == "skipped") message = "no message"
       else next
       print one_line(name) "\t" one_line(message)
     }' "$1"

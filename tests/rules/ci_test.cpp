@@ -15,14 +15,16 @@ class CiScript : public testing::Test {
   void SetUp() override {
     shell_.write("dev", R"(#!/bin/sh
 echo "$*" >>calls
-[ "$1" != test ] || echo "$RC_PARAMS" >parameters
-for report; do :; done
-[ "$1" != test ] || echo '<testsuite><testcase name="a" status="run"/></testsuite>' >"$report"
+[ "$1" != test ] || for preset in try release; do
+  env | grep -e ^RC_PARAMS -e ^GTEST_ -e ^LOCKD_FUZZ -e ^LOCKD_SCHEDULES >>calls
+  mkdir -p build/$preset/reports
+  echo '<testsuite><testcase name="a" result="completed"/></testsuite>' >build/$preset/reports/a.xml
+done
 [ "$1" != "$FAILS" ] || exit "$STATUS"
 )");
     const auto copied = shell_.run(
-        "mkdir -p .ci tests/rules build/try build/release && chmod +x dev && ln -s /bin/true "
-        "build/release/raftsim && "
+        "mkdir -p .ci tests/rules tests/sim build/release && chmod +x dev && "
+        "ln -s /bin/true build/release/raftsim && ln -s /bin/true tests/sim/failed_seeds.sh && "
         "for file in .ci/run tests/skips.txt tests/rules/check_skips.sh; do cp \"$SOURCE/$file\" $file; "
         "done");
     ASSERT_EQ(copied.status, 0) << copied.output;
@@ -32,7 +34,7 @@ for report; do :; done
     return shell_.run("rm -f calls; FAILS=" + fails + " STATUS=" + std::to_string(status) + " .ci/run " +
                       arguments);
   }
-  std::string calls() const { return shell_.run("sort calls").output; }
+  std::string calls() const { return shell_.run("sed 's/ --output-junit.*//' calls | sort").output; }
 
   Shell shell_;
 };
@@ -47,22 +49,22 @@ TEST_F(CiScript, RunsTheSameChecksEveryTimeAndPrintsTheirTimes) {
   EXPECT_EQ(calls(), first);
 }
 
-TEST_F(CiScript, SeedsThePropertyTestsFromTheCommit) {
-  const auto commit = [&] {
-    const auto made = shell_.run(
-        "git init -q && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m "
-        "test");
-    EXPECT_EQ(made.status, 0) << made.output;
-  };
-  const auto parameters = [&] {
-    return shell_.run("RC_PARAMS= .ci/run test >log 2>&1; cat parameters").output;
-  };
-  commit();
-  const auto first = parameters();
-  EXPECT_THAT(first, ContainsRegex("^seed=[0-9]+ "));
-  EXPECT_EQ(parameters(), first);
-  commit();
-  EXPECT_NE(parameters(), first);
+TEST_F(CiScript, DependsNeitherOnTheCommitNorOnTheCallersSeeds) {
+  ASSERT_EQ(run("").status, 0);
+  const auto first = calls();
+  const auto again = shell_.run(
+      "rm calls; git init -q && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty "
+      "-m test && "
+      "CI_SEED=5 RC_PARAMS=seed=5 LOCKD_FUZZ_SEED=5 LOCKD_SCHEDULES_FROM=5 GTEST_FILTER=None .ci/run");
+  ASSERT_EQ(again.status, 0) << again.output;
+  EXPECT_EQ(calls(), first);
+  EXPECT_THAT(first, testing::AllOf(Not(HasSubstr("seed=")), Not(HasSubstr("search"))));
+}
+
+TEST_F(CiScript, RunsTheTimedTestsLastAndSearchesInTheFullRun) {
+  ASSERT_EQ(shell_.run("CI_SEED=7 .ci/run --all").status, 0);
+  EXPECT_THAT(shell_.run("tail -n 1 calls").output, testing::StartsWith("test --slow -L timed"));
+  EXPECT_THAT(calls(), HasSubstr("\nsearch 30 7\n"));
 }
 
 TEST_F(CiScript, FailsAtTheEndIfAStepOfAnyJobFails) {
@@ -82,7 +84,9 @@ TEST_F(CiScript, AcceptsExitCode77OnlyIfTheListOfSkipsDoes) {
 }
 
 TEST_F(CiScript, ListsEveryJobOfTheFullRun) {
-  const auto checks = [&] { return shell_.run("grep -v -e --build-only -e '^build ' calls | sort").output; };
+  const auto checks = [&] {
+    return shell_.run("sed '/--build-only/d; /^build /d; s/ --output-junit.*//' calls | sort").output;
+  };
   ASSERT_EQ(shell_.run("CI_SEED=7 .ci/run --all").status, 0);
   const auto all = checks();
   ASSERT_EQ(shell_.run("rm calls; CI_SEED=7 .ci/run $(.ci/run --list --all)").status, 0);

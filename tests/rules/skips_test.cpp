@@ -1,4 +1,4 @@
-// tests/rules/check_skips.sh, on reports that ctest and GoogleTest write during the test.
+// tests/rules/check_skips.sh, on reports that GoogleTest writes during the test.
 #include <cstdlib>
 #include <gmock/gmock.h>
 
@@ -20,19 +20,13 @@ class SkipCheck : public testing::Test {
               0);
   }
 
-  // Runs one test of this program again. Writes gtest.xml, and ctest.xml in which it has this name and these
-  // properties.
-  void write_reports(const std::string& name, const std::string& environment,
-                     const std::string& properties = "") {
+  // Runs one test of this program again, and writes report.xml, in which its suite has this name.
+  void write_report(const std::string& suite, const std::string& environment) {
     const auto program = std::filesystem::read_symlink("/proc/self/exe").string();
-    const std::string sample = "'" + program + "' --gtest_filter=SkipCheck.NeedsAReport";
-    shell_.write("CTestTestfile.cmake", "add_test(passes true)\nadd_test(" + name + " sh -c \"" + sample +
-                                            "\")\nset_tests_properties(" + name +
-                                            " PROPERTIES SKIP_REGULAR_EXPRESSION SKIPPED " + properties +
-                                            ")\n");
-    const auto written =
-        shell_.run("unset ${!GTEST_*}; " + environment + " ctest --output-junit ctest.xml && " + environment +
-                   " " + sample + " --gtest_output=xml:gtest.xml");
+    const auto written = shell_.run("unset ${!GTEST_*}; " + environment + " '" + program +
+                                    "' --gtest_filter=SkipCheck.NeedsAReport --gtest_output=xml:report.xml "
+                                    "&& sed -i 's|\"SkipCheck\"|\"" +
+                                    suite + "\"|' report.xml");
     ASSERT_EQ(written.status, 0) << written.output;
   }
   Shell::Result check(const std::string& reports) const {
@@ -42,7 +36,7 @@ class SkipCheck : public testing::Test {
   Shell shell_;
 };
 
-// This test is also the sample that `write_reports` runs, and skips if SKIP_SAMPLE asks for it.
+// This test is also the sample that `write_report` runs, and skips if SKIP_SAMPLE asks for it.
 TEST_F(SkipCheck, NeedsAReport) {
   if (const char* message = std::getenv("SKIP_SAMPLE")) GTEST_SKIP() << message;
   const auto [status, output] = check("");
@@ -51,29 +45,28 @@ TEST_F(SkipCheck, NeedsAReport) {
 }
 
 TEST_F(SkipCheck, SaysNothingIfEveryTestRan) {
-  write_reports("Some.Test", "");
-  const auto [status, output] = check("ctest.xml gtest.xml");
+  write_report("Some", "");
+  const auto [status, output] = check("report.xml");
   EXPECT_EQ(status, 0);
   EXPECT_EQ(output, "");
 }
 
 TEST_F(SkipCheck, FailsOnAnUnlistedSkipAndPrintsItsMessage) {
-  write_reports("Some.Test", "SKIP_SAMPLE='no <a> & \"b\"'");
-  for (const auto& [report, name] :
-       {std::pair("ctest.xml", "Some.Test"), std::pair("gtest.xml", "SkipCheck.NeedsAReport")}) {
-    const auto [status, output] = check(report);
-    EXPECT_EQ(status, 1) << report;
-    EXPECT_THAT(output, HasSubstr(std::string("NOT LISTED  ") + name + ": "));
-    EXPECT_THAT(output, HasSubstr("no <a> & \"b\"\n"));
-  }
+  write_report("Some", "SKIP_SAMPLE='no <a> & \"b\"'");
+  const auto [status, output] = check("report.xml");
+  EXPECT_EQ(status, 1);
+  EXPECT_THAT(output, HasSubstr("NOT LISTED  Some.NeedsAReport: "));
+  EXPECT_THAT(output, HasSubstr("no <a> & \"b\"\n"));
 }
 
 TEST_F(SkipCheck, AcceptsAListedSkipAndPrintsIt) {
-  write_reports("SmallDisk.Test", "SKIP_SAMPLE=why");
-  const auto [status, output] = check("ctest.xml");
+  write_report("SmallDisk", "SKIP_SAMPLE=why");
+  const auto [status, output] = check("report.xml");
   EXPECT_EQ(status, 0);
-  EXPECT_THAT(output, HasSubstr("SmallDisk.Test: why (listed: no right to mount)"));
-  EXPECT_EQ(check("gtest.xml ctest.xml").status, 1);
+  EXPECT_THAT(output, testing::ContainsRegex("SmallDisk.NeedsAReport: .*why .listed: no right to mount"));
+  std::filesystem::rename(shell_.folder() / "report.xml", shell_.folder() / "listed.xml");
+  write_report("Some", "SKIP_SAMPLE=why");
+  EXPECT_EQ(check("report.xml listed.xml").status, 1);
 }
 
 TEST_F(SkipCheck, AcceptsExitCode77OnlyOfAListedSubcommand) {
@@ -84,27 +77,25 @@ TEST_F(SkipCheck, AcceptsExitCode77OnlyOfAListedSubcommand) {
 }
 
 TEST_F(SkipCheck, CountsADisabledTestAsSkipped) {
-  write_reports("Some.Test", "", "DISABLED TRUE");
   shell_.write("disabled.xml",
                R"(<testsuites><testsuite name="Some"><testcase name="DISABLED_Test" status="notrun" )"
                R"(result="suppressed" classname="Some" /></testsuite></testsuites>)");
-  const auto [status, output] = check("ctest.xml disabled.xml");
+  const auto [status, output] = check("disabled.xml");
   EXPECT_EQ(status, 1);
-  EXPECT_THAT(output, HasSubstr("Some.Test: disabled"));
   EXPECT_THAT(output, HasSubstr("Some.DISABLED_Test: disabled"));
 }
 
 TEST_F(SkipCheck, AcceptsMissingHistoriesOnlyWithoutTheSharedFolder) {
-  write_reports("Recorded.Test", "SKIP_SAMPLE=why");
-  EXPECT_EQ(check("ctest.xml").status, 0);
+  write_report("Recorded", "SKIP_SAMPLE=why");
+  EXPECT_EQ(check("report.xml").status, 0);
   std::filesystem::create_directory(shell_.folder() / "shared");
-  EXPECT_EQ(check("ctest.xml").status, 1);
+  EXPECT_EQ(check("report.xml").status, 1);
 }
 
 TEST_F(SkipCheck, NeverAcceptsASkippedUpgradeTest) {
-  for (const char* name : {"Upgrade.Test", "UpgradeOfGroups.Test", "Second/ReleasedFolder.Test"}) {
-    write_reports(name, "SKIP_SAMPLE=why");
-    EXPECT_EQ(check("ctest.xml").status, 1) << name;
+  for (const char* name : {"Upgrade", "UpgradeOfGroups", "Second/ReleasedFolder"}) {
+    write_report(name, "SKIP_SAMPLE=why");
+    EXPECT_EQ(check("report.xml").status, 1) << name;
   }
 }
 
@@ -121,9 +112,9 @@ TEST_F(SkipCheck, RefusesAReportThatIsMissingEmptyOrIncomplete) {
 }
 
 TEST_F(SkipCheck, RefusesAnEntryWithoutAReason) {
-  write_reports("Some.Test", "SKIP_SAMPLE=why");
+  write_report("Some", "SKIP_SAMPLE=why");
   shell_.write("tree/tests/skips.txt", "Some.* -\n");
-  const auto [status, output] = check("ctest.xml");
+  const auto [status, output] = check("report.xml");
   EXPECT_EQ(status, 2);
   EXPECT_THAT(output, HasSubstr("'Some.*' needs a path or -, and a reason"));
 }

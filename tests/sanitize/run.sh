@@ -14,8 +14,10 @@ mkdir -p "$results/reports"
 # Reports go to files, because a test does not see the standard error of every server that it starts.
 options=log_path=$results/reports/report:external_symbolizer_path=$(command -v addr2line)
 export ASAN_OPTIONS=$options TSAN_OPTIONS=$options UBSAN_OPTIONS=$options:print_stacktrace=1
-# The optimised build tries many more cases of each property and each parser, at a fraction of the cost.
-export RC_PARAMS="max_success=10 ${RC_PARAMS:-}" LOCKD_FUZZ_CASES=${LOCKD_FUZZ_CASES:-1000}
+# The optimized build tries more cases of each property, at a fraction of the cost.
+export RC_PARAMS="seed=1 max_success=10 ${RC_PARAMS:-}" LOCKD_FUZZ_CASES=${LOCKD_FUZZ_CASES:-1000}
+TMPDIR=$(tests/lib/memory_directory.sh)
+export TMPDIR
 # This test only repeats one write at length, and would take a minute here. The optimised build runs it.
 export GTEST_FILTER=-RestoredCluster.WithGroupsStaysBehindTheClockAndStillWritesQuickly
 

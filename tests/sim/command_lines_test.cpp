@@ -7,6 +7,7 @@
 
 #include "sim/shrink/shrink.hpp"
 #include "sim/world/world.hpp"
+#include "tests/isolation.hpp"
 #include "tests/sim/scenario_text.hpp"
 
 namespace sim::command_lines {
@@ -196,7 +197,8 @@ TEST(CommandLines, NameTheClientAndTheTimeOfAMissedLimitAndCanBeShrunk) {
 }
 
 TEST(CommandLines, TakeTheServersSettingsFromTheirFile) {
-  const auto folder = std::filesystem::temp_directory_path();
+  const testing_isolation::TemporaryDirectory directory;
+  const std::filesystem::path folder = directory.path();
   std::ofstream(folder / "lockd.toml")
       << "election-min = \"2s\"\nelection-max = \"4s\"\nhttp = \"0.0.0.0:80\"\n";
   const auto scenario =

@@ -8,7 +8,7 @@
 # --short leaves out the scenarios of tests/coverage/redundant.txt.
 #
 # The seed alone decides which switches are drawn. With OPTION, each scenario therefore adds a number to FIRST that
-# depends only on its name.
+# depends only on its name. Only the plain run repeats its first seed to check that it is deterministic.
 #
 # Exit status: 0 every scenario passed, 1 one did not, 64 wrong arguments.
 set -euo pipefail
@@ -28,7 +28,8 @@ run_scenario() {
   fi
   for ((seeds = count; seeds <= 8 * count; seeds *= 2)); do
     status=0
-    output=$(raftsim run "$1" ${option:+"$option" --no-expect} --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?
+    output=$(raftsim run "$1" ${option:+"$option" --no-expect --no-repeat} --jobs 1 \
+      --seeds "$first..$((first + seeds - 1))" 2>&1) || status=$?
     [ $status = 2 ] || break
   done
   if [ $status = 0 ]; then echo "${output%%$'\n'*}"; else echo "$output"; return 1; fi

@@ -16,9 +16,10 @@ std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
   return text ? std::strtoull(text, nullptr, 10) : otherwise;
 }
 
+// `count` is for the default of LOCKD_FUZZ_CASES.
 void many(std::uint64_t servers, std::uint64_t count, const std::function<std::string(Storm&)>& work) {
   for_seeds(servers, from_environment("LOCKD_SCHEDULES_FROM", 1),
-            count * from_environment("LOCKD_SCHEDULES", 1), work);
+            count * from_environment("LOCKD_SCHEDULES", 1) * from_environment("LOCKD_FUZZ_CASES", 10'000) / 10'000, work);
 }
 
 std::string whatever_happens(Storm& storm) {

@@ -194,7 +194,8 @@ class OtherSystems : public testing::TestWithParam<Model> {};
 TEST_P(OtherSystems, AgreeWithBruteForce) {
   const char* wanted = std::getenv("LOCKD_FUZZ_CASES");
   const std::uint64_t cases = wanted ? std::strtoull(wanted, nullptr, 10) : 5'000;
-  base::Random random(1, name_of(GetParam()));
+  const char* seed = std::getenv("LOCKD_FUZZ_SEED");
+  base::Random random(seed ? std::strtoull(seed, nullptr, 10) : 1, name_of(GetParam()));
   std::uint64_t orderable = 0;
   for (std::uint64_t i = 0; i < cases; ++i) {
     const auto history = Generator(random, GetParam()).history();

@@ -58,8 +58,14 @@ bool at_each_level(std::string_view bytes) {
   bool is_accepted = false;
   for (auto level = base::kLevelFirst; level <= base::kLevelNewest; level = level.next()) {
     const auto decoded = decode(bytes, level);
-    if (decoded.ok()) CHECK(is_rewritten(bytes, encode_at(decoded.value(), level), reserved_flags(decoded.value())));
-    is_accepted |= decoded.ok();
+    if (!decoded.ok()) continue;
+    is_accepted = true;
+    const auto written = encode_at(decoded.value(), level);
+    if (is_rewritten(bytes, written, reserved_flags(decoded.value()))) continue;
+    // Level 3 reads a refusal of a later level, but writes its text. That is another value, and a stable one.
+    const auto again = decode(written, level);
+    CHECK(level == base::kLevelThird && again.ok() && again.value() != decoded.value());
+    CHECK(encode_at(again.value(), level) == written);
   }
   return is_accepted;
 }

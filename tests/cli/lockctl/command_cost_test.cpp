@@ -28,9 +28,11 @@ class CommandCost : public ScriptFixture {
     return read("trace");
   }
 
-  // A slow reply makes the client repeat requests, and the first command has to find the leader, so this is
-  // the minimum of several runs. The first round trip is the hello, and each further one a commit.
+  // A slow reply makes the client repeat requests, so this is the minimum of several runs. The first round
+  // trip is the hello, and each further one a commit.
   std::size_t round_trips_of(const std::string& script) {
+    // This caches the leader, which not every command does. Otherwise each run begins at a random server.
+    trace_of("$L run $M -- true");
     auto least = std::numeric_limits<std::size_t>::max();
     for (int run = 0; run < 5; ++run) {
       const auto trace = trace_of(script);
@@ -56,8 +58,10 @@ TEST_F(CommandCost, ReleaseWaitsForTwoReadsAndOneCommit) {
   EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M"), 4U);
 }
 
+// Without -t it also reads the hold's lease. Whether that overlaps the commit depends on the servers' timing.
 TEST_F(CommandCost, RenewWaitsForOneCommit) {
-  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced renew $M --token $t"), 2U);
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced renew $M --token $t -t 1m"), 2U);
+  EXPECT_THAT(round_trips_of("t=$($L acquire $M); traced renew $M --token $t"), testing::AnyOf(2U, 3U));
 }
 
 TEST_F(CommandCost, SettingAStatusWaitsForOneCommit) {

@@ -16,9 +16,9 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kSupportedCalls =
-    "a scenario supports run (without --red and --redis-key), once (without --again, --declare and "
-    "--dry-run), elect, flock with a "
-    "file, acquire, release with a name, and status (without --held, --wait and --watch)";
+    "a scenario supports run (without --red and --redis-key), once (without --again, --declare, "
+    "--dry-run and --not-run-code), elect, flock with a file, acquire, release with a name, and status "
+    "(without --held, --wait, --watch, --field and --owner)";
 
 std::vector<char*> null_terminated(std::vector<std::string>& strings) {
   std::vector<char*> pointers(strings.size() + 1);

@@ -61,7 +61,7 @@ inline constexpr std::size_t kOriginBytesMax = 256;
 inline constexpr std::size_t kOwnerBytesMax = 256;
 
 // As the lease of an Acquire or a Renew, this asks for the longest that the cluster allows: `ttl_max` if that
-// differs from its default, and otherwise no expiry. Replies state about this much time for an entry without
+// is below its default, and otherwise no expiry. Replies state about this much time for an entry without
 // expiry, and for the block after its break.
 inline constexpr Millis kNoExpiry = std::chrono::days(50 * 365);
 // Returns whether the time left in a reply means that there is no expiry. Every real limit is far lower.

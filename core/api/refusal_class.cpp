@@ -14,11 +14,11 @@ const RefusalClass& class_of(const Refused& refused) {
       {"unauthenticated", unauthenticated, false, 125, 125, 401, "unknown_caller", "NOPERM"},
       {"forbidden", forbidden, false, 125, 125, 403, "forbidden", "NOPERM"},
       {"quota", quota, true, 125, 125, 429, "over_quota", "OOM"},
-      {"rate", rate, true, 124, 124, 429, "over_quota", "BUSY"},
+      {"rate", rate, true, 124, 125, 429, "over_quota", "BUSY"},
       {"capacity", capacity, true, 125, 125, 503, "no_room", "OOM"},
       {"recovering", recovering, true, 125, 125, 503, "no_room", "OOM"},
       {"session_full", session_full, false, 125, 125, 409, "session_full", "ERR"},
-      {"unavailable", unavailable, true, 124, 124, 503, "unavailable", "BUSY"},
+      {"unavailable", unavailable, true, 124, 125, 503, "unavailable", "BUSY"},
       {"unsupported", unsupported, false, 125, 125, 501, "unsupported", "ERR"},
       {"interrupted", interrupted, true, 125, 125, 503, "unavailable", "BUSY"},
   };

@@ -20,6 +20,7 @@ constexpr Duration kWaitMax = std::chrono::hours(24 * 365 * 100);
 // The wall clock can jump, so the end of a period is looked for.
 constexpr Duration kPeriodCheckInterval = std::chrono::seconds(1);
 constexpr Duration kPeriodQueryTimeout = std::chrono::seconds(10);
+constexpr Duration kLastAttemptTimeout = std::chrono::seconds(1);
 
 bool is_period_running(const lock::NameView& view, std::int64_t begins) {
   if (view.job) return view.job->running() != nullptr && view.job->running()->period_begins == begins;
@@ -39,7 +40,7 @@ bool Acquired::may_succeed_later() const {
   const auto* refused = reply_as<lock::Refused>(outcome);
   if (verdict == Verdict::refused) return refused && lock::class_of(*refused).is_temporary;
   return verdict == Verdict::not_reached || verdict == Verdict::outcome_unknown ||
-         verdict == Verdict::session_lost || verdict == Verdict::too_late;
+         verdict == Verdict::session_lost || verdict == Verdict::too_late || verdict == Verdict::rate_limited;
 }
 
 Acquisition::Acquisition(client::Driver& driver, client::Driver& probes, client::EventLoop& loop,
@@ -101,6 +102,7 @@ void Acquisition::send() {
       [this](const lock::Queued& queued) {
         silence_->answered();
         result_.queued = queued;
+        was_queued_ = true;
         if (config_.has_period_ended && !period_timer_) {
           period_timer_ = loop_.make_timer();
           watch_period();
@@ -171,34 +173,39 @@ void Acquisition::on_finished(const client::Finished& finished) {
   if (!finished.sequence && reply_as<lock::SessionExpired>(finished.outcome) && !interrupted_)
     return repeat_or_finish(Verdict::session_lost);
   if (reply_as<lock::Granted>(finished.outcome)) result_.grant = Grant::of(request_, finished);
-  // A request gets its sequence number when a server has opened the session.
-  result_.reached = finished.sequence || has_reply(finished.outcome) || driver_.session();
   if (reply_as<lock::OnceEnded>(finished.outcome)) return finish(Verdict::job_ended);
   if (interrupted_ && !acquire() && !reply_as<lock::Granted>(finished.outcome))
     return finish(Verdict::interrupted);
-  const bool may_have_expired = config_.wait && !result_.silent;
-  if (!may_have_expired || result_.reached || !config_.tests_reachability)
-    return conclude(classify(may_have_expired));
-  // The wait may have been very short, so one more request checks whether the cluster is reachable.
-  driver_.begin(lock::Query(lock::GetHealth{}), std::min<Duration>(config_.timeout, std::chrono::seconds(1)),
-                [this](const client::Finished& health) { conclude(classify(has_reply(health.outcome))); });
+  if (needs_last_attempt()) return attempt_without_wait();
+  conclude(classify());
 }
 
-// `wait_expired` means that the request had a time limit and that the cluster is reachable.
-Verdict Acquisition::classify(bool wait_expired) const {
-  const bool reached = result_.reached;
-  const auto late = (reached && !result_.silent) || wait_expired ? Verdict::timed_out : Verdict::not_reached;
+// The wait may have been very short, or have fallen into an outage. Neither shows that the lock is busy.
+bool Acquisition::needs_last_attempt() const {
+  const auto result = client::interpret_acquire(result_.outcome, result_.queued);
+  return base::holds_alternative<client::WaitExpired>(result) && config_.wait && waits() && !was_queued_ &&
+         !result_.silent && !interrupted_ && config_.tries_after_wait;
+}
+
+void Acquisition::attempt_without_wait() {
+  acquire() ? base::get<lock::Acquire>(request_).wait = false : base::get<lock::Once>(request_).wait = false;
+  config_.timeout = std::min(config_.timeout, kLastAttemptTimeout);
+  attempt();
+}
+
+// Only a server can say that the lock is busy, by a reply of Held or Queued.
+Verdict Acquisition::classify() const {
+  const bool was_busy = was_queued_ && waits() && !result_.silent;
   return base::visit(base::Overload{[](const lock::Granted&) { return Verdict::granted; },
                                     [](const lock::Held&) { return Verdict::blocked; },
                                     [](client::Blocked) { return Verdict::blocked; },
                                     [](const lock::Superseded&) { return Verdict::blocked; },
                                     [&](const client::WaitExpired& wait) {
-                                      // A server replies at once to a request that does not wait. Silence
-                                      // does not mean "held".
-                                      if (!waits()) return Verdict::not_reached;
-                                      return wait.is_confirmed ? Verdict::timed_out : late;
+                                      return was_busy || (wait.is_confirmed && was_queued_)
+                                                 ? Verdict::timed_out
+                                                 : Verdict::not_reached;
                                     },
-                                    [&](const client::RateLimited&) { return late; },
+                                    [](const client::RateLimited&) { return Verdict::rate_limited; },
                                     [](const lock::Deadlock&) { return Verdict::deadlock; },
                                     [](const lock::Refused& why) {
                                       return waits_for_itself(why) ? Verdict::deadlock : Verdict::refused;
@@ -206,9 +213,9 @@ Verdict Acquisition::classify(bool wait_expired) const {
                                     [](const lock::SessionExpired&) { return Verdict::session_lost; },
                                     // A hold that is bound to the session ends with it, so nothing remains.
                                     [&](client::Unknown) {
-                                      if (wait_expired && !is_detached()) return Verdict::timed_out;
-                                      return result_.silent && !is_detached() ? Verdict::not_reached
-                                                                              : Verdict::outcome_unknown;
+                                      if (is_detached() || !(config_.wait || result_.silent))
+                                        return Verdict::outcome_unknown;
+                                      return was_busy ? Verdict::timed_out : Verdict::not_reached;
                                     },
                                     [](client::UnexpectedReply) { return Verdict::refused; }},
                      client::interpret_acquire(result_.outcome, result_.queued));
@@ -269,7 +276,8 @@ void Acquisition::on_confirmed(const Confirmed& confirmed) {
 
 void Acquisition::repeat_or_finish(Verdict verdict) {
   const bool is_wait_over = waits() && until_ && *until_ <= loop_.now();
-  if (is_wait_over && verdict == Verdict::session_lost && !is_detached()) return finish(Verdict::timed_out);
+  if (is_wait_over && was_queued_ && verdict == Verdict::session_lost && !is_detached())
+    return finish(Verdict::timed_out);
   if (is_wait_over || ++failed_attempts_ == kAttemptsMax) return finish(verdict);
   attempt();
 }

@@ -18,11 +18,12 @@ enum class Verdict : std::uint8_t {
   granted,
   job_ended,     // A Once received the outcome of another client's run.
   blocked,       // The request did not wait for a holder or a blocked name, or was superseded.
-  timed_out,     // The cluster was reachable.
+  timed_out,     // A server has queued the request, and the wait has ended there.
   period_ended,  // A Once can neither run nor get a result any more.
   too_late,      // The hold had ended when its grant arrived, and no time or attempt was left for another.
+  rate_limited,  // A quota has postponed the request until its time was over.
   not_reached,
-  outcome_unknown,  // The lock may be held until its lease ends.
+  outcome_unknown,  // The lock may be held.
   session_lost,     // The session expired during the wait, for example because this process was stopped.
   deadlock,         // The request would wait for its own owner.
   refused,          // This includes a reply of an unexpected type.
@@ -36,7 +37,6 @@ struct Acquired {
   client::Outcome outcome = client::TimedOut{};
   Grant grant = {};                         // with Verdict::granted
   std::optional<lock::Queued> queued = {};  // the last queue position; nullopt if it never waited
-  bool reached = false;                     // A server has replied.
   bool silent = false;                      // The request was abandoned because no server replied.
   int signal = 0;                           // that has interrupted the wait, or 0
 
@@ -59,8 +59,8 @@ class Acquisition {
     // These may be empty.
     SilenceTimer::OnSilence on_silence = {};
     client::Driver::OnProgress on_queued = {};
-    // After a wait that no server has replied to, one more request tells `timed_out` from `not_reached`.
-    bool tests_reachability = true;
+    // If the wait ends before a server has queued the request, one more request follows that does not wait.
+    bool tries_after_wait = true;
     // Returns whether the period of a Once has ended. Its request then leaves the queue, unless that period
     // is running. This is empty if the caller would also run its period late.
     std::function<bool()> has_period_ended = {};
@@ -90,7 +90,9 @@ class Acquisition {
   void leave_unless_period_runs();
   bool overtake_waiters();
   void on_finished(const client::Finished& finished);
-  Verdict classify(bool wait_expired) const;
+  bool needs_last_attempt() const;
+  void attempt_without_wait();
+  Verdict classify() const;
   void conclude(Verdict verdict);
   void repeat_or_finish(Verdict verdict);
   void on_confirmed(const Confirmed& confirmed);
@@ -121,6 +123,7 @@ class Acquisition {
   bool is_period_over_ = false;
   int failed_attempts_ = 0;
   bool has_sent_ = false;
+  bool was_queued_ = false;           // in any attempt
   bool may_have_left_grant_ = false;  // An earlier attempt has an unknown outcome.
   bool interrupted_ = false;
   int signal_ = 0;

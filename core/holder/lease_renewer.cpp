@@ -10,7 +10,7 @@ namespace holder {
 namespace {
 
 constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
-// Unless the hold is plain, the reason only improves the message, so the script is not kept waiting for it.
+// The reason only improves the message, so the script is not kept waiting for it.
 constexpr Duration kExplanationTimeout = std::chrono::milliseconds(250);
 
 std::string why_ended(const lock::AuditEntry* last) {
@@ -52,13 +52,10 @@ Lease LeaseRenewer::lease() {
           [this](Lease::OnTaken taken) { on_taken_ = std::move(taken); }};
 }
 
-// Most plain holds are released before they need a renewal.
 void LeaseRenewer::start(Done done) {
   done_ = std::move(done);
   supervisor_.adopt([this](const CommandEnd& end) { on_script_end(end); });
-  if (!config_.is_plain) return renew();
-  const Duration unused = config_.grant.deadline - loop_.now() - Duration(config_.grant.ttl.value()) * 2 / 3;
-  if (!is_ending_) timer_->start(std::max(unused, Duration(0)), [this] { renew(); });
+  renew();
 }
 
 void LeaseRenewer::set_kept_for(std::string processes) {
@@ -102,13 +99,10 @@ void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
 
 void LeaseRenewer::explain_end() {
   is_renewing_ = true;
-  driver_.begin(lock::Query(lock::GetAudit{config_.grant.name}),
-                config_.is_plain ? kCleanupTimeout : kExplanationTimeout,
+  driver_.begin(lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
                 lifeline_.guard([this](const client::Finished& finished) {
                   if (is_ending_) return;
-                  const auto* last = last_event_of(config_.grant.granted.token, finished.outcome);
-                  if (config_.is_plain && last != nullptr && last->what == "released") return void(dismiss());
-                  on_ended(why_ended(last));
+                  on_ended(why_ended(last_event_of(config_.grant.granted.token, finished.outcome)));
                 }));
 }
 
@@ -122,8 +116,7 @@ void LeaseRenewer::on_ended(const std::string& why) {
 void LeaseRenewer::on_script_end(const CommandEnd& end) {
   is_ending_ = true;
   timer_->cancel();
-  const bool was_stopped = end.lost && config_.kills;
-  if (end.over_max || (config_.is_plain && !was_stopped)) return close_session(driver_, done_);
+  if (end.over_max) return close_session(driver_, done_);
   release_entry(
       driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); },
       !outcome_of(end).has_succeeded());

@@ -1,5 +1,5 @@
-// Renews a detached hold for as long as a script works, as `lockctl acquire` does. The script is warned or
-// stopped before the lease can end.
+// Renews a detached hold for as long as a script works, as `lockctl acquire --while-pid` does. The script
+// is warned or stopped before the lease can end, and the hold is released after its work.
 #pragma once
 
 #include <memory>
@@ -26,9 +26,6 @@ class LeaseRenewer {
     bool kills = false;  // the script if the lock is lost
     OnNotice on_notice;
     std::function<void(Instant deadline)> on_renewed = {};  // may be empty
-    // After the script's work the lease runs out, and a release by any client is no loss. Otherwise the hold
-    // is released then.
-    bool is_plain = false;
   };
 
   // `script` is running already. It reports its exit when none of its work is left.

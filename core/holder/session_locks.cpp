@@ -32,7 +32,7 @@ std::optional<SessionLocks::Id> SessionLocks::acquire(Request request) {
   const Acquisition::Config config{.name = request.name,
                                    .timeout = ttl_,
                                    .wait = wanted.wait ? request.wait : std::nullopt,
-                                   .tests_reachability = false};
+                                   .tries_after_wait = false};
   const Id id = ++last_id_;
   ++requested_;
   by_name_.emplace(request.name, id);

@@ -46,6 +46,11 @@ void Exchange::resume(client::Resumed session) {
   keeps_session_ = true;
 }
 
+void Exchange::set_session_ttl(lock::Millis ttl) {
+  if (client_) drop_driver();
+  config_.session_ttl = ttl;
+}
+
 lock::SessionId Exchange::leave_own_session() {
   drop_driver();
   keeps_session_ = false;

@@ -41,8 +41,8 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void resume(client::Resumed session);
   // Makes the following calls in a temporary session instead. Returns the client's own session.
   lock::SessionId leave_own_session();
-  // Sets the lease of a session that is opened for this request.
-  void set_session_ttl(lock::Millis ttl) { config_.session_ttl = ttl; }
+  // Sets the lease of the session that is opened for this request. Requires that none is open yet.
+  void set_session_ttl(lock::Millis ttl);
   void keep_session() { keeps_session_ = true; }
   // Requires that no call was made yet. See client::Config.
   void keep_late_grants() { config_.keeps_late_grants = true; }

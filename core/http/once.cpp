@@ -13,7 +13,6 @@ namespace {
 
 using nlohmann::json;
 
-constexpr lock::Millis kRunnersLease = std::chrono::seconds(60);
 // A period's outcome is kept this long, so that it can be read after the next period has begun.
 constexpr int kKeptForPeriods = 2;
 constexpr const char* kUnlistedJob =
@@ -25,6 +24,8 @@ struct OnceRequest : lock::Once {
   base::Duration timeout = kReplyTimeout;
   bool catches_up = false, has_zone = false;
   bool has_default_keep = true, has_default_attempts = true;
+  // Nothing renews a lease that the caller has not stated, so the run gets the longest that a session has.
+  std::optional<lock::Millis> default_lease;
   // These are requested one by one, oldest first, to catch up on a job that is not listed.
   std::vector<lock::Period> unclaimed_periods;
 };
@@ -160,6 +161,14 @@ json outcome_of(const lock::OnceEnded& ended) {
           {"runner", ended.runner}, {"index", ended.revision.value}};
 }
 
+// Returns false unless a lowered `ttl_max` has refused the default lease.
+bool fit_lease(Exchange& exchange, OnceRequest& request, const client::Finished& finished) {
+  if (!request.default_lease) return false;
+  const auto allowed = nearest_allowed(request.default_lease->count(), finished, lock::Code::bad_session_ttl);
+  if (allowed) exchange.set_session_ttl(request.default_lease.emplace(*allowed));
+  return allowed.has_value();
+}
+
 void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool may_repeat);
 
 // `may_repeat` is for a caller that has raced the job's first one, which has another zone or spelling.
@@ -185,7 +194,7 @@ void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat
           with_warning(outcome_of({"paused", 0, {}, false, 0, {}, {}}), request.warning));
     if (refused && refused->code == lock::Code::once_option_differs && may_repeat)
       return read_job_and_send(exchange, std::move(request), false);
-    if (!fit_defaults(request, its) && !drop_claim(request, refused))
+    if (!fit_defaults(request, its) && !fit_lease(*exchange, request, its) && !drop_claim(request, refused))
       return exchange->respond(unless_acquired(exchange, its));
     send_once(exchange, std::move(request), may_repeat);
   });
@@ -216,7 +225,9 @@ void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool ma
 void start_once(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   auto request = once_of(fields, name, *exchange);
-  exchange->set_session_ttl(fields.duration("lease").value_or(kRunnersLease));
+  const auto lease = fields.duration("lease");
+  if (!lease) request.default_lease = lock::Limits().ttl_max;
+  exchange->set_session_ttl(lease.value_or(lock::Limits().ttl_max));
   const auto wait = wait_of(fields).value_or(lock::Millis(0));
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);

@@ -171,7 +171,7 @@ Response unless_valid(const holder::Confirmed& confirmed) {
 }
 
 void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request) {
-  request.detached = fields.duration("lease").value_or(client::kDefaultLease);
+  request.detached = fields.duration("lease").value_or(lock::kNoExpiry);
   request.terms.origin = base::Bytes(client::origin_with_lease(*request.detached));
   request.note = fields.text("note").value_or("");
   request.terms.owner = base::Bytes(owner_of(fields).value_or(""));

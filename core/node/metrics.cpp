@@ -183,6 +183,9 @@ std::vector<lock::Metric> metrics_of(const Context& context, const Proposals& pr
              "Index of the last log entry applied to the state machine");
   if (!context.config().group) readiness(rows, context, service.of_server().service());
   state(rows, context.machine());
+  const auto wanted_for = context.wanted_holds().oldest_age(context.machine(), context.read_time());
+  rows.gauge("wanted_hold_age_seconds", static_cast<std::uint64_t>(wanted_for / std::chrono::seconds(1)),
+             "Age of the oldest hold without expiry that a client has waited for or was refused by; 0: none");
   if (monitor.free_bytes())
     rows.gauge("disk_free_bytes", *monitor.free_bytes(), "Bytes by which the data directory can still grow");
   rows.gauge("disk_is_full", monitor.is_full() ? 1 : 0,

@@ -133,5 +133,7 @@ export function startLockctl(client, args, stdout = "pipe", variables = {}) {
 
 /** @param {"check" | "release"} subcommand @param {Grant} grant */
 export function runOn(subcommand, {client, names, token}) {
-  return startLockctl(client, ["--quiet", subcommand, `--token=${token}`, names[0]]).result;
+  // The post step has stopped the work itself, and is no part of the process of `--while-pid`.
+  const flags = subcommand === "release" ? ["--now"] : [];
+  return startLockctl(client, ["--quiet", subcommand, ...flags, `--token=${token}`, names[0]]).result;
 }

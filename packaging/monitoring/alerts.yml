@@ -87,6 +87,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: usage is at {{ $value | humanizePercentage }} of a cluster limit"
           runbook: docs/alerts.md#lockdnearlimit
+      - alert: LockdForgottenLock
+        expr: max by (job) (lockd_wanted_hold_age_seconds) > 4 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: a hold without expiry is {{ $value | humanizeDuration }} old, and blocks other clients"
+          runbook: docs/alerts.md#lockdforgottenlock
       - alert: LockdCertificateEnds
         expr: lockd_certificate_expiry_seconds < 14 * 86400 or lockd_authority_expiry_seconds < 14 * 86400
         labels: {severity: warning}

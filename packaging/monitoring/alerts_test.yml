@@ -32,6 +32,7 @@ tests:
       - {series: 'lockd_disk_free_bytes{job="lockd",instance="a"}', values: "5e10x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.008388607"}', values: "0+100x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="+Inf"}', values: "0+100x240"}
+      - {series: 'lockd_wanted_hold_age_seconds{job="lockd",instance="a"}', values: "0+30x240"}
       - {series: 'lockd_sessions{job="lockd",instance="a"}', values: "10x240"}
       - {series: 'lockd_sessions_limit{job="lockd",instance="a"}', values: "100000x240"}
       - {series: 'lockd_certificate_expiry_seconds{job="lockd",instance="a"}', values: "8e6x240"}
@@ -48,6 +49,7 @@ tests:
       - {eval_time: 1h, alertname: LockdSlowDisk}
       - {eval_time: 1h, alertname: LockdManyElections}
       - {eval_time: 1h, alertname: LockdNearLimit}
+      - {eval_time: 1h, alertname: LockdForgottenLock}
       - {eval_time: 1h, alertname: LockdCertificateEnds}
       - {eval_time: 1h, alertname: LockdClientCertificateEnds}
   - name: every alert about servers fires
@@ -155,3 +157,13 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples: [{labels: '{alertname="LockdJobMetricsIncomplete"}', value: 1}]
+  - name: an old hold without expiry that blocks a client is reported once for the cluster
+    interval: 30s
+    input_series:
+      - {series: 'lockd_wanted_hold_age_seconds{job="lockd",instance="a"}', values: "15000+30x40"}
+      - {series: 'lockd_wanted_hold_age_seconds{job="lockd",instance="b"}', values: "15000+30x40"}
+      - {series: 'lockd_wanted_hold_age_seconds{job="lockd",instance="c"}', values: "0x40"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="LockdForgottenLock"}', value: 1}]

@@ -54,9 +54,7 @@ bool is_value_of(const std::string& option, const ScriptCall& call, std::size_t 
 }
 
 base::Status check_pid(const ScriptCall& call) {
-  const auto* acquire = call.renewed_acquire();
-  const bool needs_pid =
-      acquire != nullptr && acquire->renewal == holder::DetachedAcquire::Renewal::while_pid;
+  const bool needs_pid = call.renewed_acquire() != nullptr;
   if (call.pid_argument && !(needs_pid && is_value_of("--while-pid", call, *call.pid_argument)))
     return base::Error{"$$ is supported only in `lockctl acquire --while-pid $$`"};
   if (needs_pid && !call.pid_argument) return base::Error{"--while-pid is supported only with $$"};

@@ -142,10 +142,12 @@ const lock::Waiting* find_waiter(const lock::Machine& machine, const lock::Answe
   return session == nullptr ? nullptr : row_of(session->waiting, answer.sequence);
 }
 
-// A request without expiry gets `ttl_max` unless that is the default.
+// A request without expiry gets a lowered `ttl_max`, and at level 6 a raised one too.
 std::optional<lock::Millis> lease_due(const Transition& step, const lock::Acquire& request) {
   const auto limit = step.before.limits().ttl_max;
-  return request.detached == lock::kNoExpiry && limit != std::chrono::hours(24) ? limit : request.detached;
+  const auto usual = std::chrono::hours(24);
+  const bool is_limited = limit < usual || (limit > usual && step.before.level() < base::kLevelSeventh);
+  return request.detached == lock::kNoExpiry && is_limited ? limit : request.detached;
 }
 
 // An entry without expiry does not extend the lease that the others share.

@@ -73,13 +73,13 @@ class LineBuilder {
     line_ += "; lockctl release chaos/lock --token $token";
   }
 
-  // The 60 s of a plain `acquire` would outlast the time in which most scenarios must converge.
+  // Without an end, the lock of a crashed script would block the others for good.
   void add_script() {
     add_lockctl();
     line_ += " acquire";
-    add({" --max-hold 1500ms", " --max-hold 5s", " --while-pid $$ -t 1s", " --while-pid $$ -t 5s"});
+    add({" --max-hold 1500ms", " --max-hold 5s", " --while-pid $$ -t 1s", " --while-pid $$ -t 5s",
+         " --while-pid $$ -t 2s --on-lost warn", " --while-pid $$ --max-hold 3s"});
     add_wait();
-    add({"", "", "", " --on-lost warn"});
     line_ += " chaos/lock || exit;";
     add({"", " trap 'lockctl release chaos/lock' EXIT;", " trap 'lockctl release chaos/lock' EXIT;"});
     add_work();

@@ -82,11 +82,6 @@ bool HolderChecks::has_ended_before_close(lock::Token token) const {
   return ended != ended_.end() && ended->second != lock::EndReason::session_closed;
 }
 
-bool HolderChecks::has_ended_by_release(lock::Token token) const {
-  const auto ended = ended_.find(token);
-  return ended != ended_.end() && ended->second == lock::EndReason::released;
-}
-
 void HolderChecks::on_ended(lock::Token token, lock::EndReason reason) {
   using enum lock::EndReason;
   ended_.try_emplace(token, reason);

@@ -52,7 +52,6 @@ class HolderChecks {
   void on_ended(lock::Token token, lock::EndReason reason);
   // Returns whether a hold has ended for another reason than the close of its session.
   bool has_ended_before_close(lock::Token token) const;
-  bool has_ended_by_release(lock::Token token) const;
   // A holder is warned only for a reason. `deadline` is the end of its lease of `ttl`, by its own clock.
   void on_notice(Agent& agent, const std::string& name, lock::Token token, holder::Notice::Kind kind,
                  Instant deadline, Duration ttl) const;

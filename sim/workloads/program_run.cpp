@@ -269,10 +269,7 @@ class RunCommands : public Rounds {
       if (renews) {
         RenewalOptions renewal;
         renewal.kills = random.chance(500'000);
-        renewal.is_plain = random.chance(300'000);
-        const auto processes = co_await renew_for_command(process, script, options, acquired.grant, renewal);
-        if (renewal.is_plain && !processes->was_stopped())
-          agent.world().experience.on_work_done(acquired.grant.granted.token);
+        co_await renew_for_command(process, script, options, acquired.grant, renewal);
       } else {
         co_await use_unrenewed(process, acquired.grant, work);
       }

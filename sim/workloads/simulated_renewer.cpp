@@ -43,10 +43,8 @@ base::Task<std::shared_ptr<SimulatedCommand>> renew_for_command(SimulatedProcess
   const auto processes = process.create_processes(plan, command.script(work));
   auto belief = holders.believe(agent, grant.name, grant.granted.token, deadline);
   bool is_lost = false;
-  bool has_notice = false;
   const holder::OnNotice on_notice = [&, started = agent.world_now()](const holder::Notice& notice) {
     is_lost = is_lost || notice.kind == Kind::taken;
-    has_notice = true;
     if (!belief) return;
     checks.on_notice(work, notice, started);
     belief->warned_at = belief->warned_at.value_or(agent.world_now());
@@ -57,7 +55,7 @@ base::Task<std::shared_ptr<SimulatedCommand>> renew_for_command(SimulatedProcess
     if (belief) belief->safe_until = agent.clock().when(until);
   };
   holder::LeaseRenewer renewer(process.driver(), process.loop(), *processes,
-                               {grant, plan, kills, on_notice, on_renewed, options.is_plain});
+                               {grant, plan, kills, on_notice, on_renewed});
   bool is_done = false;
   renewer.start([&] { is_done = true; });
   checks.on_renewer_start(work, processes);
@@ -72,19 +70,15 @@ base::Task<std::shared_ptr<SimulatedCommand>> renew_for_command(SimulatedProcess
   belief.reset();
   const bool is_dismissed = options.is_dismissed() && renewer.dismiss();
   // What follows a release is no longer work under the lock.
-  if (is_dismissed || (is_done && options.is_plain && holders.has_ended_by_release(grant.granted.token)))
-    processes->exit(0);
+  if (is_dismissed) processes->exit(0);
   if (is_done && processes->is_running() && (kills || !is_lost))
     checks.fail("renewer_failed", "gave up its hold while the script was running");
   options.on_command_end();
   co_await process.until(is_done);
   checks.on_renewer_end();
-  const bool must_release = !is_dismissed && (!options.is_plain || processes->was_stopped());
   if (checks.calls().last<lock::Release>()) {
     agent.note("renewer_releases");
-    if (options.is_plain && !(kills && has_notice))
-      checks.fail("renewer_failed", "released a plain hold, whose lease must run out after the script");
-  } else if (must_release && !is_lost && !grant.granted.ends_by) {
+  } else if (!is_dismissed && !is_lost && !grant.granted.ends_by) {
     checks.fail("renewer_failed", "did not release its hold after the script exited");
   }
   co_return processes;

@@ -9,9 +9,7 @@
 namespace sim {
 
 struct RenewalOptions {
-  // These are those of holder::LeaseRenewer::Config.
-  bool kills = false;
-  bool is_plain = false;
+  bool kills = false;  // as in holder::LeaseRenewer::Config
   // Returns true once the command is about to release the hold itself. The renewer's agent must then be
   // woken.
   std::function<bool()> is_dismissed = [] { return false; };

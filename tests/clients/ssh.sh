@@ -4,6 +4,7 @@
 # Exit status: 0 passed, 1 failed, 69 a program is missing, 77 no right to create the namespaces.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+. "$root/tests/lib/sshd.sh"
 
 require ssh lockd lockctl ssh sshd ssh-keygen flock
 if [ "${1:-}" != inside ]; then
@@ -14,22 +15,9 @@ fi
 set_up "$2"
 cd "$directory"
 ip link set lo up
-mount -t tmpfs none /run
-mkdir /run/sshd /run/lock
-# sshd needs its own user, which only the installation of its package would create.
-{ cat /etc/passwd; getent passwd sshd >/dev/null || echo 'sshd:x:65533:65534::/run/sshd:/usr/sbin/nologin'; } >passwd
-mount --bind passwd /etc/passwd
 export LOCKD_ENDPOINTS
 LOCKD_ENDPOINTS=$(lockctl -q dev up --dir . --servers 1)
-for key in host user; do ssh-keygen -q -t ed25519 -N '' -f $key; done
-start sshd "$(command -v sshd)" -D -e -f /dev/null -o ListenAddress=127.0.0.1:22 -o "HostKey=$PWD/host" -o PidFile=none \
-  -o "AuthorizedKeysFile=$PWD/user.pub" -o StrictModes=no -o UsePAM=no -o "ForceCommand=$PWD/login"
-printf '#!/bin/bash\ncd %q\nPATH=%q LOCKD_ENDPOINTS=%q exec sh -c "exec $SSH_ORIGINAL_COMMAND"\n' \
-  "$PWD" "$PATH" "$LOCKD_ENDPOINTS" >login
-mkdir bin
-printf '#!/bin/sh\nexec %s -F %s/config "$@"\n' "$(command -v ssh)" "$PWD" >bin/ssh
-printf '%s\n' 'HostName 127.0.0.1' "IdentityFile $PWD/user" 'UserKnownHostsFile /dev/null' 'StrictHostKeyChecking no' \
-  'BatchMode yes' 'LogLevel error' >config
+start_sshd
 # The first deployment runs until it is canceled, and then takes a second to stop.
 cat >deploy.sh <<'SCRIPT'
 #!/bin/bash
@@ -38,9 +26,7 @@ trap 'trap "" HUP; sleep 1; echo stopped >>log; exit 1' HUP
 echo first >log
 while :; do sleep 0.1; done
 SCRIPT
-chmod +x login bin/ssh deploy.sh
-PATH=$PWD/bin:$PATH
-eventually 20 ssh HOST true
+chmod +x deploy.sh
 
 mapfile -t recipes < <(grep -E '^(ssh|lockctl run deploy -- ssh) -tt HOST' "$root/docs/scripts.md")
 [ ${#recipes[@]} = 2 ] || die 1 "docs/scripts.md has ${#recipes[@]} recipes instead of 2"

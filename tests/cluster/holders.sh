@@ -5,7 +5,7 @@
 #
 #   tests/cluster/holders.sh [HOLDS [KIND...]]    HOLDS of each kind (default: 1000): acquire, warn, kill, flock, library
 #
-# Without a KIND, tests/scripts/acquire_forms.py follows.
+# Without a KIND, tests/scripts/acquire_forms.py and tests/cluster/steps.sh follow.
 # lockd and lockctl must be on PATH, and the library in the directory net/library beside them.
 # Exit status: 0 no overlap, 1 an overlap or too few faults, 77 this user cannot create network namespaces.
 set -euo pipefail
@@ -184,7 +184,7 @@ case ${1:-} in
     campaign "${arguments[@]}" ;;
   *)
     [[ ${1:-1} =~ ^[1-9][0-9]*$ ]] || die 64 "usage: $0 [HOLDS [acquire|warn|kill|flock|library...]]"
-    require holders lockd lockctl c++ flock pgrep nsenter python3 dash zsh make
+    require holders lockd lockctl c++ flock pgrep nsenter python3 dash zsh busybox make
     require_namespaces --net ip link add hub type veth
     set_up
     kinds=${*:2} library=$(dirname "$(type -P lockctl)")/net/library
@@ -192,5 +192,5 @@ case ${1:-} in
     [[ $kinds != *library* ]] || c++ -std=c++20 -I"$root/net/library/include" "$root/tests/library/holder.cpp" \
       -o "$directory/holder" -L"$library" -llockd -Wl,-rpath,"$library"
     timeout --foreground --signal KILL 1800 "${isolated[@]}" "$self" inside "$directory"
-    [ $# -gt 1 ] || "$root/tests/scripts/acquire_forms.py" ;;
+    [ $# -gt 1 ] || { "$root/tests/scripts/acquire_forms.py" && "$root/tests/cluster/steps.sh"; } ;;
 esac

@@ -15,47 +15,45 @@ from concurrent.futures import ThreadPoolExecutor
 
 from local_cluster import eventually, local_cluster
 
-CALLERS = ["bash", "dash", "zsh", "make"]
-FAULTS = ["none", "SIGTERM", "SIGKILL", "partition"]
-OPTIONS = {"script": "", "program": "", "while-pid": "--while-pid $$", "lease": "-t 45s", "owner": "--owner job"}
-LEASE, LONG_WORK, SHORT_WORK = 60, 66, 25
+CALLERS = ["bash", "dash", "zsh", "busybox", "make"]
+FAULTS = ["none", "SIGTERM", "SIGINT", "SIGKILL", "partition"]
+OPTIONS = {"while-pid": "--while-pid $$", "plain": "", "lease": "-t 45s", "owner": "--owner job"}
+LONG_WORK, SHORT_WORK = 66, 25
 OVERLAP, TIMEOUT = 9, 124
 RESULTS = {0: "alone", OVERLAP: "overlap", TIMEOUT: "still held"}
 
 
 def expected_result(form, fault):
-    """Only a stated lease, or a program that is merely warned, lets work outlast its lock."""
-    if (form, fault) in (("lease", "none"), ("program", "partition")):
+    """Only a stated lease lets work outlast its lock, and only a lock without an end outlasts a fault."""
+    if (form, fault) == ("lease", "none"):
         return "overlap"
-    return "still held" if form == "owner" and fault != "none" else "alone"
+    return "still held" if form in ("plain", "owner") and fault != "none" else "alone"
 
 
 def start_caller(name, form, caller, fault, endpoints):
-    # These forms protect the work only for the rest of a lease after their caller has ended.
-    is_short = (form == "lease" and fault != "none") or (form == "program" and fault.startswith("SIG"))
+    # A lease that nothing renews protects only the work that ends before it.
+    is_short = form == "lease" and fault != "none"
     # Work that SIGTERM does not end shows whether SIGKILL follows.
     with open(f"{name}.work", "w") as work:
         work.write(f"trap '' TERM; exec 9>{name}.busy; flock 9; touch {name}.began; "
                    f"sleep {SHORT_WORK if is_short else LONG_WORK}\n")
-    acquire, work = f"lockctl acquire {OPTIONS[form]} {name}", f"sh {name}.work"
-    release = f"lockctl release {name} {'--owner job' if form == 'owner' else ''}"
-    # The lock of an owner is for a later job, which a canceled one leaves it to.
-    lines = [acquire, work, release] if form in ("program", "owner") else [
-        f"{acquire} || exit", f"trap '{release}' EXIT", work, "exit"]
+    lines = [f"lockctl acquire {OPTIONS[form]} {name} || exit", f"sh {name}.work && lockctl status {name} --set done"]
+    # Under SIGINT, some shells wait for their command and then continue, so only a script without a fault releases.
+    if form != "while-pid" and fault in ("none", "partition"):
+        lines.append(f"lockctl release {name} {'--owner job' if form == 'owner' else ''}")
+    lines.append("exit")
+    command = ["busybox", "sh", name] if caller == "busybox" else [caller, name]
     if caller == "make":
-        recipe = lines if form in ("program", "owner") else ["; ".join(lines).replace("$", "$$")]
-        lines, command = ["all:"] + ["\t" + line for line in recipe], ["make", "-f", name]
-    else:
-        command = [caller, "-f", "-i"] if form == "program" else [caller, name]
+        lines, command = ["all:", "\t" + "; ".join(lines).replace("$", "$$")], ["make", "-f", name]
     with open(name, "w") as script:
         script.write("\n".join(lines) + "\n")
-    with open(name) as script, open(f"{name}.log", "a") as log:
-        return subprocess.Popen(command, stdin=script, stdout=log, stderr=log, start_new_session=True,
-                                env={**os.environ, "LOCKD_ENDPOINTS": endpoints})
+    with open(f"{name}.log", "a") as log:
+        return subprocess.Popen(["env", "--default-signal=INT", *command], stdin=subprocess.DEVNULL, stdout=log,
+                                stderr=log, start_new_session=True, env={**os.environ, "LOCKD_ENDPOINTS": endpoints})
 
 
 def next_result(name):
-    wait = LONG_WORK + LEASE + 20
+    wait = LONG_WORK + 20
     code = subprocess.run(["lockctl", "-q", "run", "-w", f"{wait}s", name, "--",
                            "flock", "-n", "-E", str(OVERLAP), f"{name}.busy", "true"], check=False).returncode
     return RESULTS.get(code, f"exit code {code}")
@@ -79,7 +77,7 @@ def main():
             callers[name].wait()
             with open(f"{name}.log") as file:
                 log = file.read()
-            is_told = "renew" in log or fault != "partition" or form in ("lease", "owner")
+            is_told = "renew" in log or fault != "partition" or form != "while-pid"
             if results[name] != expected_result(form, fault) or not is_told:
                 problems.append(f"{name}: {results[name]}, expected {expected_result(form, fault)}\n{log}")
     print(*problems, f"{len(cases) - len(problems)} of {len(cases)} cases have their documented result", sep="\n")

@@ -4,7 +4,7 @@
     tests/scripts/nesting_model.py [PROGRAMS [SEED]]
 
 A program has the script S, its helpers A and B, and A's helper C, each in bash, dash or zsh. After each step, the exit
-code and the number of entries must be those of the rule in docs/scripts.md.
+code and the number of entries must be those of the rule in docs/nesting.md.
 Exit status: 0 all programs agree, 1 one does not.
 """
 import collections
@@ -37,7 +37,7 @@ def is_below(process, other):
 
 
 class Rule:
-    """The entries of one hold. A shell exits only after its helpers, so it leaves no work."""
+    """The entries of one hold. The helpers are daemons, so no release waits for them."""
 
     def __init__(self):
         self.entries, self.acquirers, self.exited, self.count = [], set(), set(), 0
@@ -48,12 +48,19 @@ class Rule:
         self.acquirers.add(shell)
         return 0
 
+    def would_break(self, shell):
+        """Returns whether the shell is outside of the script whose renewed entry it would release."""
+        return (shell not in self.acquirers and len(self.entries) == 1 and self.entries[0].is_watched and
+                not is_below(shell, self.entries[0].shell))
+
     def release(self, shell, has_token):
         if shell in self.acquirers:
             own = [entry for entry in self.entries if entry.shell == shell]
             if not own:
                 return 1
-            self.entries.remove(own[-1])
+            later = self.entries[self.entries.index(own[-1]) + 1:]
+            if not own[-1].is_watched or not any(is_below(e.shell, shell) or e.shell in self.exited for e in later):
+                self.entries.remove(own[-1])
         elif not has_token:
             return 1
         elif len(self.entries) == 1 or all(not e.is_watched and e.shell in self.exited for e in self.entries):
@@ -83,7 +90,7 @@ class Program:
         if process in self.pids:
             return
         if process != "S":
-            self.send(PARENTS[process], f"{self.shells[process]} ../shell {process} 7<&- &")
+            self.send(PARENTS[process], f"setsid {self.shells[process]} ../shell {process} 7<&- &")
         assert eventually(lambda: lines_of(f"{self.directory}/{process}.pid"))
         self.pids[process] = int(lines_of(f"{self.directory}/{process}.pid")[0])
 
@@ -127,7 +134,8 @@ def step(program, rule, generator):
         line = f"t=$(lockctl -q acquire -n {option} {token} {program.name}) && echo $t >token"
         return f"{shell}: {line}", rule.acquire(shell, "pid" in option), program.send(shell, line)
     has_token = generator.random() < 0.6
-    line = f"lockctl -q release {program.name} {'--token $(cat token)' if has_token else ''} 2>/dev/null"
+    options = ("--token $(cat token)" if has_token else "") + (" --now" if rule.would_break(shell) else "")
+    line = f"lockctl -q release {program.name} {options} 2>/dev/null"
     return f"{shell}: {line}", rule.release(shell, has_token), program.send(shell, line)
 
 

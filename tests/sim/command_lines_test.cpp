@@ -76,6 +76,9 @@ TEST(CommandLines, EndWithTheCodeThatAShellWouldHave) {
            {"t=$(lockctl acquire --owner o a) && lockctl release a --token $t", "0"},
            {"lockctl acquire a && sleep 70 && lockctl release a", "0"},
            {"lockctl acquire a; lockctl release a; lockctl release a", "1"},
+           {"lockctl acquire -S 2 a; lockctl acquire -S 2 a; lockctl release a && lockctl release a", "0"},
+           {"lockctl acquire -t 10s a; sleep 11; lockctl status a --set done", "1"},
+           {"lockctl acquire a; lockctl release a; lockctl status a --set done", "0"},
            {"lockctl acquire a; lockctl release a && sleep 70 && lockctl run -n a -- true", "0"},
            {"lockctl acquire -t 10s a && lockctl release a", "0"},
            {"lockctl acquire -t 10s a; sleep 11; lockctl release a", "1"},
@@ -120,9 +123,7 @@ RunResult play_script(const std::string& line, const std::string& faults = "") {
 TEST(RenewedScripts, KeepTheirLockForAsLongAsTheirFormSays) {
   for (const auto& [line, wait] : std::vector<std::pair<std::string, double>>{
            {"lockctl acquire a || exit; trap 'lockctl release a' EXIT; sleep 90", 89'000},
-           {"lockctl acquire --while-pid $$ a; sleep 90", 89'000},
-           // The last renewal is at 81s.
-           {"lockctl acquire a; sleep 90", 139'000}}) {
+           {"lockctl acquire --while-pid $$ a; sleep 90", 89'000}}) {
     SCOPED_TRACE(line);
     const auto result = play_script(line);
     EXPECT_EQ(verdict_of(result), "pass");
@@ -135,10 +136,10 @@ TEST(RenewedScripts, KeepTheirLockForAsLongAsTheirFormSays) {
 TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
   for (const char* fault : {R"("do": "partition", "shape": "isolate")", R"("do": "pause")"}) {
     for (const auto& [line, code, kills] : std::vector<std::tuple<std::string, std::string, std::uint64_t>>{
-             {"lockctl acquire a; trap 'lockctl release a' EXIT; sleep 90", "143", 1},
-             {"lockctl acquire a; lockctl run b -- true; sleep 90", "143", 1},
-             {"lockctl acquire a; lockctl run -t 5m b -- sleep 90", "143", 2},
-             {"lockctl acquire --on-lost warn a; sleep 90; lockctl release a", "1", 0}}) {
+             {"lockctl acquire --while-pid $$ a; trap 'lockctl release a' EXIT; sleep 90", "143", 1},
+             {"lockctl acquire --while-pid $$ a; lockctl run b -- true; sleep 90", "143", 1},
+             {"lockctl acquire --while-pid $$ a; lockctl run -t 5m b -- sleep 90", "143", 2},
+             {"lockctl acquire --while-pid $$ --on-lost warn a; sleep 90; lockctl release a", "1", 0}}) {
       SCOPED_TRACE(line + " " + fault);
       const auto result = play_script(
           line, R"({"at": "5s", "select": "holder:a", "for": "70s", )" + std::string(fault) + "}, ");
@@ -148,6 +149,15 @@ TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
       EXPECT_EQ(result.figures.at("commands_killed"), kills);
     }
   }
+}
+
+TEST(PlainScripts, KeepTheirLockWhileTheyAreCutOff) {
+  const auto result =
+      play_script("lockctl acquire a; sleep 90; lockctl release a",
+                  R"({"at": "5s", "select": "holder:a", "for": "70s", "do": "partition", "shape": "isolate"}, )");
+  EXPECT_EQ(verdict_of(result), "pass");
+  EXPECT_EQ(json(exits_of(result)), json::parse(R"({"0": 2})"));
+  EXPECT_NEAR(static_cast<double>(result.figures.at("longest_wait")), 89'000, 1000);
 }
 
 TEST(RenewedScripts, AreRefusedInADeadlock) {

@@ -8,6 +8,7 @@
 #include "cli/common/join.hpp"
 #include "cli/common/nearest.hpp"
 #include "cli/lockctl/args/guesses.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace lockctl::usage {
 namespace {
@@ -134,6 +135,8 @@ std::string unknown_argument(const CLI::App& verb, const DeclaredVerbs& declared
     return message + "; put `--` directly before the command (lockctl " + its->second.name +
            (operand.empty() ? "" : " " + operand) + " -- COMMAND), and quote a value that contains spaces";
   }
+  if (verb.get_option_no_throw("--token") != nullptr && base::parse_integer<std::uint64_t>(argument))
+    return message + "; write `lockctl " + verb.get_name() + " NAME --token " + argument + "`";
   const auto hint = hint_for_words(with_path(verb, argument));
   return message + (hint ? "; " + *hint : see_help(verb));
 }

@@ -29,10 +29,7 @@ client::Config nested_config_of(const std::vector<std::string>& endpoints, lock:
   config.under = under;
   config.renewed_here = tokens_renewed_at(endpoints, under);
   if (options.shown) config.under[base::ClusterId()].tokens = {*options.shown};
-  if (!options.wanted.empty()) {
-    std::ranges::copy(plain_holds_beside(options.wanted, client_hash(endpoints)),
-                      std::back_inserter(config.under[base::ClusterId()].tokens));
-  }
+  if (!options.wanted.empty()) add_plain_holds_beside(options.wanted, client_hash(endpoints), config.under);
   if (options.pid) {
     const auto end = config.who.find(' '), begin = config.who.rfind(':', end) + 1;
     config.who.replace(begin, end - begin, std::to_string(*options.pid));

@@ -9,6 +9,7 @@
 
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/cluster/history_recorder.hpp"
+#include "cli/lockctl/script/local_shell.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/client/event_loop.hpp"
@@ -42,7 +43,7 @@ struct SessionOptions {
   std::optional<lock::Token> shown = {};   // a detached hold that the session re-acquires
   std::vector<lock::Token> excluded = {};  // inherited holds that it does not
   std::optional<pid_t> pid = {};           // Other clients see this instead of the id of this process.
-  // The names that it may wait for, if all are known. See plain_holds_beside().
+  // The names that it may wait for, if all are known. See add_plain_holds_beside().
   std::vector<std::string> wanted = {};
   bool is_nested = true;  // Otherwise it runs under nothing.
 };
@@ -87,7 +88,7 @@ class ClusterClient : public client::Driver {
   client::Finished ask(client::Question question, std::optional<base::Duration> within,
                        lock::Consistency consistency = lock::Consistency::linearizable);
   // Each of its requests may take `within`.
-  EntryClient for_entries(base::Duration within) {
+  ShellServers for_shell(base::Duration within) {
     return {[this, within](client::Question question) { return ask(std::move(question), within).outcome; },
             [this] { return driver_.cluster(); }, endpoints_};
   }

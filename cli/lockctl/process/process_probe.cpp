@@ -129,8 +129,10 @@ bool ignores_signal(pid_t pid, int signal) {
   return has_signal_in(pid, "SigIgn:", signal);
 }
 
-bool catches_signal(pid_t pid, int signal) {
-  return has_signal_in(pid, "SigCgt:", signal);
+std::string control_groups_of(pid_t pid) {
+  std::string text;
+  std::getline(std::ifstream(proc_path(pid, "cgroup")), text, '\0');
+  return text;
 }
 
 // Within one tick, pids rise.

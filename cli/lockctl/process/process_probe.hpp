@@ -25,8 +25,9 @@ void await_idle(pid_t pid);
 bool is_shell(pid_t pid);
 // Returns the name that `ps -e` shows.
 std::string command_name_of(pid_t pid);
+// Returns the text of /proc/PID/cgroup.
+std::string control_groups_of(pid_t pid);
 bool ignores_signal(pid_t pid, int signal);
-bool catches_signal(pid_t pid, int signal);
 bool reads_null_device(pid_t pid);
 // Returns true if a process that was started under a lock in `session` is no part of the lock's work.
 bool is_daemon(const cli::Process& process, pid_t session);

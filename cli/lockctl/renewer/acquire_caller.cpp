@@ -11,6 +11,7 @@
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
+#include "cli/lockctl/script/script_mark.hpp"
 #include "core/base/parse_integer.hpp"
 
 namespace lockctl {
@@ -42,12 +43,12 @@ base::Result<AcquireCaller> AcquireCaller::find(const holder::DetachedAcquire& a
                                                 std::optional<pid_t> while_pid) {
   AcquireCaller found;
   auto& origin = found.origin_;
-  found.kills_ = acquire.kills;
   origin.acquirer = cli::find_process(::getpid()).value_or(cli::Process());
   origin.shells = calling_shells();
+  if (!origin.shells.empty()) origin.unit = unit_below(origin.shells.front(), lineage_of(::getpid()));
   if (while_pid) {
     const auto flag = "--while-pid " + std::to_string(*while_pid) + ": ";
-    found.script_ = WatchedScript::open(*while_pid, /*has_work=*/true);
+    found.script_ = WatchedScript::open(*while_pid);
     if (!found.script_)
       return base::Error{flag + std::strerror(errno) + "; use the PID of a running process, such as $$"};
     if (is_outside_of_run(*while_pid))
@@ -55,25 +56,17 @@ base::Result<AcquireCaller> AcquireCaller::find(const holder::DetachedAcquire& a
           flag + "the process is not a descendant of the enclosing lockctl; use one that is, such as $$"};
     origin.watched = found.script_->process();
     found.caller_ = found.script_;
-    found.is_script_ = !is_interactive_shell(*origin.watched);
+    found.kills_ = acquire.kills.value_or(!is_interactive_shell(*origin.watched));
     found.owners_ = find_owner_chain(*while_pid);
   } else if (!origin.shells.empty()) {
-    const bool is_renewed = acquire.renewal == holder::DetachedAcquire::Renewal::plain;
-    // A stated lease needs no caller, so a script may leave the request behind.
-    if (is_renewed || !is_background_job(origin.acquirer, origin.shells.front()))
-      found.caller_ = WatchedScript::open(origin.shells.front().pid, /*has_work=*/false);
-    if (is_renewed) found.watch_script(origin.shells.back());
+    // A stated lease or owner needs no caller, so a script may leave the request behind.
+    if (acquire.is_plain() || !is_background_job(origin.acquirer, origin.shells.front()))
+      found.caller_ = WatchedScript::open(origin.shells.front().pid);
   }
   if (found.script_ && acquire.kills.value_or(false)) {
     if (const auto stoppable = check_stoppable(*found.script_); !stoppable) return stoppable.failure();
   }
   return found;
-}
-
-void AcquireCaller::watch_script(const cli::Process& script) {
-  is_script_ = is_shell(script.pid) && !is_interactive_shell(script);
-  script_ = WatchedScript::open(script.pid, /*has_work=*/is_script_);
-  owners_ = find_owner_chain(script.pid);
 }
 
 // A pipe without a reader reports an error to its writer, whatever the events are.
@@ -92,21 +85,21 @@ bool AcquireCaller::has_exited() const {
 }
 
 std::string AcquireCaller::description() const {
-  return script_ ? " for process " + describe_processes({script_->process()}) : "";
+  const auto script = origin_.watched || origin_.shells.empty() ? origin_.watched : origin_.shells.back();
+  return script && origin_.unit == 0 ? " for process " + describe_processes({*script}) : "";
 }
 
-WatchedScript* AcquireCaller::prepare_renewal(RenewedHold& hold) {
-  if (!script_) return nullptr;
-  // A subshell that has outlived its script during the wait is a script of its own.
-  if (!origin_.watched && script_->has_exited()) {
-    const auto shells = calling_shells();
-    if (!has_exited() && !shells.empty()) watch_script(shells.back());
-    if (!script_) return nullptr;
+// The mark lets a later release find the orphans of the script.
+WatchedScript* AcquireCaller::prepare(RenewedHold& hold) {
+  if (!script_) {
+    for (const auto& shell : origin_.shells) {
+      if (is_shell(shell.pid)) add_mark(shell.pid, origin_.shells.back());
+    }
+    return nullptr;
   }
-  hold.kind = origin_.watched ? HoldKind::while_pid : HoldKind::plain;
   hold.owners = owners_;
-  hold.kills = kills_.value_or(is_script_);
-  if (is_script_ || origin_.watched || hold.kills) script_->mark();
+  hold.kills = kills_;
+  script_->mark();
   return &*script_;
 }
 

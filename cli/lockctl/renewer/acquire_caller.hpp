@@ -22,22 +22,19 @@ class AcquireCaller {
   // Returns a descriptor that is readable once the caller has exited, or the token has no reader.
   int open_cancellation() const;
   bool has_exited() const;
-  // Returns the end of the holder's description, which names the process for which the lease is renewed.
+  // Returns the end of the holder's description, which names the script.
   std::string description() const;
 
   // Call it after the grant. Returns the process for which the lease is to be renewed, or null, and sets the
   // members of `hold` that depend on it.
-  WatchedScript* prepare_renewal(RenewedHold& hold);
+  WatchedScript* prepare(RenewedHold& hold);
 
  private:
-  void watch_script(const cli::Process& script);
-
   EntryOrigin origin_;
-  std::optional<bool> kills_;            // as the user has chosen
   std::optional<WatchedScript> caller_;  // only for its exit
   std::optional<WatchedScript> script_;
   OwnerChain owners_;
-  bool is_script_ = false;  // The process of `script_` is stopped by default.
+  bool kills_ = false;
 };
 
 }  // namespace lockctl

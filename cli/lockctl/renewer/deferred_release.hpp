@@ -1,15 +1,16 @@
-// Completes a release from a trap in the background, when the script's foreground command has ended.
+// Completes a release in the background, when the work of its shell has ended.
 #pragma once
 
-#include <functional>
+#include <string>
 #include <vector>
 
-#include "cli/common/process.hpp"
+#include "cli/lockctl/script/local_shell.hpp"
 
 namespace lockctl {
 
-// Forks a process that calls `release` when the commands and their work have ended. Requires that this
-// process has no client. Returns false and sets errno on failure.
-bool release_after(const std::vector<cli::Process>& commands, const std::function<void()>& release);
+// Forks a process that waits for `shell.work()` and then ends the entry. Requires that this process has no
+// client. Returns false and sets errno on failure.
+bool release_after_work(LocalShell& shell, const holder::NamedEntry& entry,
+                        const std::vector<std::string>& endpoints);
 
 }  // namespace lockctl

@@ -13,6 +13,7 @@
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "net/os/local_listeners.hpp"
 #include "net/os/readiness.hpp"
@@ -56,15 +57,16 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   boost::asio::posix::stream_descriptor exit(cluster.io(), script.descriptor());
   const base::Lifeline lifeline;
   net::await_input(exit, lifeline, [&](const boost::system::error_code&) { command.on_exit(); });
+  bool is_at_risk = false;
   const auto on_notice = [&](const holder::Notice& notice) {
-    watchdog.set_warned(notice.kind != holder::Notice::Kind::renewed);
+    is_at_risk = notice.kind != holder::Notice::Kind::renewed;
+    watchdog.set_warned(is_at_risk);
     inherited.errors.print(script, loss_message({hold.title, "script", ttl, {}, !hold.kills}, notice));
   };
   renewer.emplace(
       cluster, cluster.loop(), command,
       holder::LeaseRenewer::Config{hold.grant, inherited.plan, hold.kills, on_notice,
-                                   [&](base::Instant deadline) { watchdog.set_deadline(deadline); },
-                                   hold.kind == HoldKind::plain});
+                                   [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
 
   net::LocalListeners listeners(cluster.io());
   // A connection that is not accepted would stay in the limited backlog until the renewer exits.
@@ -80,6 +82,8 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
     });
   });
   cluster.await([&](const holder::Done& done) { renewer->start(done); });
+  // A script that has acquired the lock for one of its jobs is no former holder after that job.
+  if (!is_at_risk && script.has_exited()) remove_notes(hold.grant.name, hold.grant.entry, hold.origin);
 }
 
 }  // namespace
@@ -89,9 +93,8 @@ RenewerSocket RenewedHold::socket_for(const WatchedScript& script) const {
 }
 
 bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
-  const auto scope = hold.kind == HoldKind::plain ? client_hash(hold.endpoints) : hold.cluster.value;
   const Inherited inherited{
-      .announcements = announce_hold(hold.kind, hold.owners, {scope, hold.grant.granted.token}),
+      .announcements = announce_hold(hold.owners, {hold.cluster, hold.grant.granted.token}),
       .dismissals = listen_on(hold.socket_for(script).name()),
       .errors = ScriptStderr(script.process().pid, /*keeps_file=*/true),
       .plan = holder::plan_for(hold.grant, net::now())};

@@ -1,4 +1,4 @@
-// The process that runs holder::LeaseRenewer for `acquire`.
+// The process that runs holder::LeaseRenewer for `acquire --while-pid`.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ struct RenewedHold {
   std::string title = {};               // for messages
   std::vector<std::string> endpoints;
   base::ClusterId cluster = {};
-  HoldKind kind = HoldKind::plain;
+  std::string origin = {};  // of its entry
   OwnerChain owners = {};
   bool kills = false;  // the script if the lock is lost
 

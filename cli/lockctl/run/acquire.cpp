@@ -14,9 +14,11 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/renewer/acquire_caller.hpp"
+#include "cli/lockctl/run/endless_hold.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/client/acquire_result.hpp"
 #include "core/holder/detached_hold.hpp"
@@ -27,39 +29,36 @@ namespace {
 
 constexpr const char* kAcquireHelp = R"(
 Acquire the lock NAME and print its fencing token. Without -n or -w, lockctl waits until the lock
-is free. The lock stays held until `lockctl release`, and a background process renews its lease:
+is free. The lock is held until it is released or broken, unless you give it an end:
 
-  In a script      While the script or a process that it has started since is running. Then the
-                   lease runs out. If the lock is lost, the script is stopped, as under `run`.
-  Elsewhere        While the interactive shell or the calling program is running. If the lock is
-                   lost, a message goes to its standard error.
-  --while-pid PID  As for a script, but the lock is released at the end.
-  -t DURATION      Not at all, unless --while-pid is given too. See `lockctl renew`.
+  --while-pid $$  Choose this if one script does all the work. A background process renews the
+                  lease, stops the script if the lock is lost, and releases the lock when the
+                  script and its commands have ended, however they end.
+  --owner ID      Choose this if the work spans several steps or machines. The lock is held until
+                  `lockctl release --owner ID`, also if a step is killed.
+  -t DURATION     The lock expires after this time, even under running work, unless `lockctl renew`
+                  extends it. With --while-pid, this is the lease that is renewed.
 
 Standard output is only the token. With --any or --pool, a space and the acquired names follow it.
 The token is printed only while its lease has time left; after a late grant, lockctl waits again.
 
-With --owner, the token need not be kept, and without -t the lock does not expire, unless the limit
-ttl_max has been changed. If that owner holds the lock already, its lease is extended, its other
-options stay, and the same token is printed. `run`, `release`, `renew` and `check` accept the owner
-instead of the token, on any machine that uses the same account.
+With --owner, the token need not be kept. If that owner holds the lock already, its lease is
+extended, its other options stay, and the same token is printed. `run`, `release`, `renew`, `check`
+and `status --set` accept the owner instead of the token, on any machine that uses the same account.
+If an operator has lowered the limit ttl_max, a hold without -t expires after that time.
 
 Examples:
-  # Hold a lock while a script works
-  lockctl acquire deploy || exit
-  trap 'lockctl release deploy' EXIT
-  ./deploy.sh
+  # In one script: hold the lock until the script's work ends
+  lockctl acquire --while-pid $$ deploy || exit
+  ./deploy.sh && lockctl status deploy --set done
+
+  # Across steps or machines: hold the lock until the release
+  lockctl acquire --owner "$JOB_ID" deploy
+  lockctl release --owner "$JOB_ID" deploy
 
   # Hold a lock for at most five minutes, and release it from anywhere
   token=$(lockctl acquire -t 5m deploy)
   lockctl release deploy --token "$token"
-
-  # Hold a lock until this script's work has ended, and let its commands re-acquire it
-  lockctl acquire --while-pid $$ deploy || exit
-
-  # Keep a lock across a reboot, or across the jobs of a pipeline
-  lockctl acquire --owner "$HOSTNAME" reboot
-  lockctl release reboot --owner "$HOSTNAME"
 
   # Share the lock with other readers
   token=$(lockctl acquire -s docs)
@@ -77,11 +76,11 @@ Examples:
 Exit codes:
   0    The lock was acquired
   2    Usage error
-  120  Outcome unknown: the lock may be held until its lease expires
+  120  Outcome unknown: the lock may stay held
   121  Deadlock
   122  A newer --preempt has replaced this request
   123  The endpoints belong to different clusters
-  124  The lock was not acquired in time (-E changes this code)
+  124  A server has said that the lock is busy, and -n or -w has ended the wait (-E changes this code)
   125  Other failure, such as an unreachable cluster or a missing permission
 
 JSON output:
@@ -129,7 +128,7 @@ std::string text_of(const LockOptions& held, const lock::Granted& granted) {
 // An owner's second request only extends the lease.
 void report_ignored_options(const Global& global, const LockOptions& held, const lock::Granted& granted) {
   if (const auto ttl = client::granted_lease(held.ttl, granted); ttl && ttl != held.ttl && !granted.ends_by)
-    print_notice(global.quiet,
+    print_notice(/*quiet=*/false,
                  held.title() + " expires in " + format_rounded(*ttl) + " because of the limit ttl_max");
   auto ignored = client::ignored_by_repetition(held.request, held.ttl, granted);
   for (auto& name : ignored) {
@@ -173,25 +172,28 @@ int deliver(const Global& global, const Acquire& acquire, const holder::Grant& g
   hold.title = held.title();
   hold.names = holder::full_names_of(global, held, granted);
   report_ignored_options(global, held, granted);
-  auto* script = caller.prepare_renewal(hold);
+  auto* script = caller.prepare(hold);
   if (caller.has_exited()) return release_hold(acquire, hold), fail_for_cancel(acquire, caller);
   // This process may have been stopped since the grant was checked, and a stalled stderr would delay its
   // exit.
   finish_messages();
   const auto is_late = [&] { return net::now() >= hold.grant.deadline; };
-  if (script && !is_late() && !start_lease_renewer(hold, *script)) {
-    const std::string why = std::strerror(errno);
-    release_hold(acquire, hold);
-    return fail("cannot start the process that renews the lease: " + why, cli::kFailed);
-  }
+  write_note({granted.token, grant.entry, hold.cluster, client_hash(hold.endpoints), acquire.is_plain(),
+              hold.names, hold.origin},
+             std::ranges::count(held.locks, lock::Mode(lock::Exclusive{}), &lock::Wanted::mode) > 0);
   const auto give_up = [&] {
     if (script != nullptr) hold.socket_for(*script).dismiss();
+    remove_notes(grant.name, grant.entry, hold.origin);
     return release_hold(acquire, hold);
   };
+  if (script && !is_late() && !start_lease_renewer(hold, *script)) {
+    const std::string why = std::strerror(errno);
+    give_up();
+    return fail("cannot start the process that renews the lease: " + why, cli::kFailed);
+  }
   if (is_late()) {
     give_up();
-    print_notice(global.quiet, why_too_late(held));
-    return held.timeout_code;
+    return fail(why_too_late(held));
   }
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
@@ -202,8 +204,22 @@ int deliver(const Global& global, const Acquire& acquire, const holder::Grant& g
                   (held.request.terms.owner.size() != 0 ? " is still held by its owner"
                    : granted.entries > 1                ? " is still held by the outer lockctl"
                    : is_gone                            ? " was released"
-                                                        : " could not be released"),
+                             : " could not be released; " + how_to_free(global, grant.name, granted.token)),
               cli::kFailed);
+}
+
+// A grant ends with its session unless this process has confirmed it, which requires its token.
+std::string why_unknown(const Global& global, const LockOptions& options, const holder::Acquired& waited) {
+  const auto& grant = waited.grant;
+  const std::string owner(options.request.terms.owner.view());
+  const auto text =
+      "outcome unknown: the cluster became unreachable while acquiring " + options.title() + "; ";
+  if (grant.granted.token)
+    return text + "the lock may stay held; " + how_to_free(global, grant.name, grant.granted.token);
+  if (!owner.empty() && options.any == 0)
+    return text + "the lock may stay held; " + how_to_free(global, global.full_name(options.name), {}, owner);
+  return text + "if the lock was granted, the servers free it " + format_rounded(kSessionTtl) +
+         " after they are back";
 }
 
 int execute(const Global& global, const Acquire& acquire) {
@@ -222,7 +238,8 @@ int execute(const Global& global, const Acquire& acquire) {
   }
   auto options = acquire.lock;
   options.watched = caller.open_cancellation();
-  options.request.terms.origin = base::Bytes(caller.origin(options.ttl));
+  hold.origin = caller.origin(options.ttl);
+  options.request.terms.origin = base::Bytes(hold.origin);
   LocalProcess process(global);
   process.use_endpoints(hold.endpoints);
   process.expect_request(options);
@@ -231,13 +248,16 @@ int execute(const Global& global, const Acquire& acquire) {
     if (!foreign) return fail(foreign.failure());
     process.exclude_holds(std::move(foreign).value());
   }
-  const auto description = holder::description_of_acquire(options) + caller.description();
+  const auto description = holder::description_of_acquire(options) +
+                           (acquire.is_plain() || acquire.is_renewed ? caller.description() : "");
   const auto waited = holder::acquire_detached(process, global, options, description).run().value();
   hold.cluster = waited.cluster;
   if (waited.verdict == holder::Verdict::granted) return deliver(global, acquire, waited.grant, hold, caller);
   if (waited.verdict == holder::Verdict::interrupted && waited.signal == 0)
     return fail_for_cancel(acquire, caller);
   const int code = holder::exit_code_of(process, waited, options, /*runs_command=*/false);
+  if (waited.verdict == holder::Verdict::outcome_unknown)
+    return fail(why_unknown(global, options, waited), code);
   report_not_granted(waited, global, options, code);
   return code;
 }
@@ -248,23 +268,19 @@ struct AcquireFlags {
   std::string on_lost, owner;
 
   void declare(Flags& flags) {
-    flags.value("--while-pid", while_pid, "PID", "Renew the lease while this process works, then release");
+    flags.value("--while-pid", while_pid, "PID", "Hold the lock while this process works, then release it");
     flags.value("--on-lost", on_lost, "warn|kill",
-                "On lock loss, warn or stop the caller (default: stop only a script)");
+                "If the lock is lost, warn or stop PID (default: stop, unless interactive)");
     flags.value("--owner", owner, "ID", "Name the holder; succeed at once if it holds the lock already");
-    lock.declare(flags, "Lease; alone, it is not renewed (default: 60s, renewed)");
+    lock.declare(flags, "Lease (default: no expiry; with --while-pid, 60s and renewed)");
     lock.declare_names(flags);
   }
   Action read(const Global& global) const {
     if (while_pid && *while_pid < 1)
       throw UsageError("--while-pid: invalid PID; use the PID of a running process, such as $$");
-    using Renewal = holder::DetachedAcquire::Renewal;
-    const auto renewal = while_pid                           ? Renewal::while_pid
-                         : lock.ttl.empty() && owner.empty() ? Renewal::plain
-                                                             : Renewal::none;
-    if (!on_lost.empty() && renewal == Renewal::none)
-      throw UsageError(std::string("--on-lost needs a lease that is renewed; ") +
-                       (owner.empty() ? "add --while-pid $$, or remove -t" : "remove it, or --owner"));
+    if (!on_lost.empty() && !while_pid)
+      throw UsageError(std::string("--on-lost needs a process that is watched; ") +
+                       (owner.empty() ? "add --while-pid $$" : "remove it, or --owner"));
     std::optional<bool> kills;
     if (!on_lost.empty()) kills = read_one_of("--on-lost", on_lost, {"warn", "kill"}) == "kill";
     if (!owner.empty() && while_pid)
@@ -273,8 +289,8 @@ struct AcquireFlags {
     check_owner(owner);
     auto options = lock.read(global, "60s");
     options.request.terms.owner = base::Bytes(owner);
-    if (!owner.empty() && lock.ttl.empty()) options.ttl = lock::kNoExpiry;
-    const holder::DetachedAcquire call{options, renewal, kills};
+    if (!while_pid && lock.ttl.empty()) options.ttl = lock::kNoExpiry;
+    const holder::DetachedAcquire call{options, while_pid.has_value(), kills};
     return action_with_call(call, action_for(global, Acquire{call, while_pid}));
   }
 };

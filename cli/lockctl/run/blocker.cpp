@@ -35,6 +35,7 @@ Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockO
                    const lock::NameView& view) {
   Blocker blocker;
   blocker.name = global.short_name(view.name);
+  blocker.full_name = view.name;
   blocker.is_one_of_several = options.locks.size() > 1 || options.is_for_members();
   blocker.is_for_members = options.is_for_members();
   blocker.ahead = view.ahead;
@@ -46,6 +47,7 @@ Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockO
     blocker.kept_for = holder->kept_for;
     blocker.others = view.holder_count - 1;
     blocker.since = net::now() - holder->held_for;
+    if (lock::is_endless(holder->left)) blocker.endless = *holder;
   }
   if (!holders_admit(global, options, view)) return blocker;
   if (view.blocked_for) {

@@ -22,9 +22,11 @@ struct Blocker {
   std::string blocked_by;  // the cause, such as `a lock delay`
   // This is set if the request is compatible with the holders, so that an earlier waiter is what blocks it.
   std::optional<std::string> first_waiter;
-  std::optional<std::uint64_t> ahead;  // the number of earlier waiters
-  bool is_for_members = false;         // `name` is a member of the requested pool, or the pool itself
-  std::string drained;                 // the result of drained_members()
+  std::optional<std::uint64_t> ahead;   // the number of earlier waiters
+  bool is_for_members = false;          // `name` is a member of the requested pool, or the pool itself
+  std::string drained;                  // the result of drained_members()
+  std::optional<lock::Holder> endless;  // the holder, if its hold has no expiry
+  std::string full_name;
 };
 
 Blocker blocker_in(const Global& global, const LockOptions& options, const lock::NameView& view);

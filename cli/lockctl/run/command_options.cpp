@@ -62,7 +62,7 @@ LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& gl
                                        const char* exclusive) const {
   if (command.arguments.empty() && command.shell_line.empty() && looks_like_descriptor(lock.name)) {
     throw UsageError("missing command: " + lock.name + " is a lock name here, not a file descriptor; " +
-                     "to hold a lock for the rest of a script, use `lockctl acquire NAME`");
+                     "to hold a lock for the rest of a script, use `lockctl acquire --while-pid $$ NAME`");
   }
   if (exclusive) lock.check_exclusive(exclusive);
   const auto grace = read_maybe_duration("-k", kill_after);

@@ -210,6 +210,7 @@ std::vector<std::string> LocalProcess::environment_of(const holder::Work& work) 
 }
 
 holder::WorkEnd LocalProcess::run_command(const holder::Work& work) {
+  has_run_command_ = true;
   const auto& held = work.held;
   const auto& granted = work.granted;
   auto environment = environment_of(work);

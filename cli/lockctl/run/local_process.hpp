@@ -37,6 +37,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
   void expect_request(const LockOptions& options);
   // Lets the hints about a schedule concern the next call of cron, and not this one.
   void check_next_call_of_cron() { checks_next_call_ = true; }
+  bool has_run_command() const { return has_run_command_; }
   RetryStreams& retry_streams() { return retry_streams_; }
   // Adds to the environment of the command.
   void add_variables(std::vector<std::string> variables) { variables_ = std::move(variables); }
@@ -114,6 +115,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
   RetryStreams retry_streams_;
   std::vector<std::string> variables_;
   int late_signal_ = 0;
+  bool has_run_command_ = false;
 
   // These belong to the connection, and end in reverse order.
   Purpose purpose_{};

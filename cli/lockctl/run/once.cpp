@@ -57,6 +57,9 @@ Examples:
   # Build each commit once; other callers get the result
   lockctl once build/$(git rev-parse HEAD) -- make
 
+  # Tell the caller that has uploaded (0) from those that got its result (10)
+  lockctl once --not-run-code 10 upload -- ./upload
+
   # Run a nightly job once, from the crontabs of several machines
   lockctl once --every '15 3 * * *' nightly -- ./job
 
@@ -101,7 +104,8 @@ JSON output:
 // jitter, an hour of daylight saving time and an hour between the callers of one day.
 constexpr lock::Millis kFresh = std::chrono::hours(20);
 
-int run_job(const Global& global, const Once& once, const std::string& period, bool is_dry_run) {
+int run_job(const Global& global, const Once& once, const std::string& period, bool is_dry_run,
+            int not_run_code) {
   if (once.schedule && once.schedule->is_length() && !once.typed.zone.empty()) {
     print_hint(global.quiet,
                "--zone does not move the periods of `--every " + once.typed.every +
@@ -118,12 +122,12 @@ int run_job(const Global& global, const Once& once, const std::string& period, b
   const int code = once.schedule ? holder::ScheduledCall(process, global, once).run_periods().run()
                                  : holder::run_once(process, global, once).run().code;
   process.retry_streams().finish();
-  return code;
+  return code == 0 && !process.has_run_command() ? not_run_code : code;
 }
 
 struct OnceFlags {
   LockedCommandFlags run;
-  std::string keep, retries, retry_delay, on_fail, input_hash, every, zone, period, grace;
+  std::string keep, retries, retry_delay, on_fail, input_hash, every, zone, period, grace, not_run_code;
   bool catch_up = false, again = false, keep_stderr = false, dry_run = false, declares = false;
 
   void declare(Flags& flags) {
@@ -139,6 +143,8 @@ struct OnceFlags {
                 "Let the next caller retry a failure, or replay it (default: replay)");
     flags.value("--input-hash", input_hash, "HASH",
                 "Hash of the job's input; callers with another are refused");
+    flags.value("--not-run-code", not_run_code, "CODE",
+                "Exit with CODE instead of 0 if this call has not run the command");
     flags.section("Schedule options");
     flags.value("--zone", zone, "ZONE",
                 "Time zone of --every, such as Europe/Berlin (default: the job's, or local)");
@@ -183,10 +189,13 @@ struct OnceFlags {
       read_schedule(once);
     }
     static_cast<LockedCommand&>(once) = read_command(global);
-    Action action = [global, once, period = period, is_dry_run = dry_run] {
-      return run_job(global, once, period, is_dry_run);
+    const int code = not_run_code.empty() ? 0 : read_number<int>("--not-run-code", not_run_code, 1, 255);
+    if (code != 0 && (again || dry_run || declares))
+      throw UsageError("--not-run-code cannot be used with --again, --dry-run or --declare");
+    Action action = [global, once, period = period, is_dry_run = dry_run, code] {
+      return run_job(global, once, period, is_dry_run, code);
     };
-    return again || dry_run || declares ? action : action_with_call(once, action);
+    return again || dry_run || declares || code != 0 ? action : action_with_call(once, action);
   }
 
   // A call that runs nothing needs no command.

@@ -59,6 +59,7 @@ class RedlockRun {
       // The sessions may be older than this try.
       const bool held = redlock_.validity() > needed_ && redlock_.deadline() > net::now() + needed_;
       if (held && !signal_) return std::nullopt;
+      is_denied_ = is_denied_ || (redlock_.answered() > granted && !redlock_.refusal());
       const bool away = is_unreachable();
       const auto why = away && !signal_ ? why_silent() : std::string();
       redlock_.give_back();
@@ -134,15 +135,16 @@ class RedlockRun {
                      view ? view->holders.front().who : clusters);
   }
 
+  // Slow or missing replies do not show that the lock is busy.
   int not_in_time(std::size_t granted) const {
     print_notice(
-        global_.quiet,
+        global_.quiet && is_denied_,
         held_.lock.not_acquired() +
             (held_.lock.wait ? " within " + base::format_duration(*held_.lock.wait) : std::string()) + ": " +
             holder() + std::to_string(granted) + " of " + std::to_string(redlock_.clusters()) +
             " clusters granted it, " + std::to_string(redlock_.majority()) + " are needed; see `" +
             status_command(global_, held_.lock.name) + "` on each cluster");
-    return held_.lock.timeout_code;
+    return is_denied_ ? held_.lock.timeout_code : cli::kFailed;
   }
 
   const Global& global_;
@@ -154,6 +156,7 @@ class RedlockRun {
   base::Instant last_step_ = net::now();
   base::Instant awake_since_ = last_step_;
   std::optional<int> signal_;
+  bool is_denied_ = false;  // A cluster has replied that the lock is held.
   WaitProgress progress_{global_};
 };
 

@@ -1,13 +1,17 @@
 #include "cli/lockctl/run/wait_display.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
 
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
+#include "cli/lockctl/run/endless_hold.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/base/lifeline.hpp"
+#include "net/os/clock.hpp"
 #include "net/os/timer.hpp"
 
 namespace lockctl {
@@ -32,7 +36,7 @@ class BlockerDisplay : public holder::WaitDisplay {
   }
 
   void on_status(const lock::NameView& view) override {
-    if (!view.holders.empty()) hint_if_held_by_script(view.holders.front().token);
+    if (!view.holders.empty()) hint_if_held_by_script(view.name, view.holders.front().token);
     // A pool can have many waiters, so only those that are being watched query it often.
     ++updates_;
     if (!options_.is_for_members() ||
@@ -58,9 +62,12 @@ class BlockerDisplay : public holder::WaitDisplay {
                               show(view);
                             }));
   }
-  void hint_if_held_by_script(lock::Token token) {
+  void hint_if_held_by_script(const std::string& name, lock::Token token) {
     if (token == hinted_) return;
-    if (runs_under_plain_hold(token)) {
+    const auto is_its = [&](const HoldNote& note) {
+      return note.token == token && note.cluster == cluster_.driver().cluster();
+    };
+    if (std::ranges::any_of(notes_above(name), is_its) && !is_left_by_subshell(token)) {
       print_hint(global_.quiet,
                  "this script holds the lock itself, so the wait lasts until it releases it; to "
                  "re-acquire the lock, pass --token " +
@@ -91,6 +98,23 @@ class BlockerDisplay : public holder::WaitDisplay {
     // The position comes last, because a narrow terminal truncates the line.
     progress_.report("waiting for " + options_.title() + ": " + text_of(*blocker_) + place,
                      identity_of(*blocker_));
+    if (blocker_->endless) advise_on(blocker_->full_name, *blocker_->endless);
+  }
+  // Each hold is explained once, and again when its process has exited.
+  void advise_on(const std::string& name, const lock::Holder& endless) {
+    if (endless.token == hinted_ || net::now() < next_advice_) return;
+    next_advice_ = net::now() + 10s;
+    const auto advise = [this, name, endless](const std::string& acquirer) {
+      const auto identity = std::to_string(endless.token.value) + acquirer;
+      if (std::exchange(advised_, identity) != identity)
+        print_notice(global_.quiet, advice_on_endless_hold(global_, name, endless, acquirer));
+    };
+    const auto query = query_for_acquirer(name, endless);
+    if (!query) return advise("");
+    cluster_.driver().begin(*query, 2s, lifeline_.guard([advise](const client::Finished& finished) {
+      if (holder::has_reply(finished.outcome) && !holder::reply_as<lock::NotHeld>(finished.outcome))
+        advise(describe_acquirer(finished.outcome));
+    }));
   }
   // The text is refreshed every second, because it contains the elapsed time.
   void tick() {
@@ -106,6 +130,8 @@ class BlockerDisplay : public holder::WaitDisplay {
   std::optional<Blocker> blocker_;
   unsigned updates_ = 0;
   lock::Token hinted_;
+  base::Instant next_advice_ = net::now() + 3s;  // Most waits are shorter.
+  std::string advised_;
   std::string drained_;
   base::Lifeline lifeline_;
 };

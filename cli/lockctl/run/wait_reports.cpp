@@ -8,6 +8,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/blocker.hpp"
+#include "cli/lockctl/run/endless_hold.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/variant.hpp"
@@ -47,6 +48,14 @@ std::string see_also(const Global& global, const LockOptions& options, const std
          "`";
 }
 
+std::string advice_on(ClusterClient& cluster, const Global& global, const Blocker& blocker) {
+  const auto& endless = blocker.endless.value();
+  const auto query = query_for_acquirer(blocker.full_name, endless);
+  const auto acquirer =
+      query ? describe_acquirer(cluster.ask(*query, std::chrono::milliseconds(500)).outcome) : "";
+  return advice_on_endless_hold(global, blocker.full_name, endless, acquirer);
+}
+
 // Describes what blocked the request when it gave up, from the current status of the names if possible.
 // `holder` is the blocker in the last reply, and `known` is the description that follows from that reply.
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
@@ -55,7 +64,8 @@ std::string blocker_suffix(ClusterClient& cluster, const Global& global, const L
   const auto blocker = find_blocker(cluster, global, options, holder);
   const auto reason = blocker ? text_of(*blocker) : known;
   return (reason.empty() ? "" : ": " + reason) +
-         see_also(global, options, blocker ? blocker->name : options.name);
+         (blocker && blocker->endless ? "; " + advice_on(cluster, global, *blocker)
+                                      : see_also(global, options, blocker ? blocker->name : options.name));
 }
 
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
@@ -82,8 +92,7 @@ std::string why_not_in_time(const Acquired& waited, ClusterClient& cluster, cons
   }
   const auto* limited = base::get_if<client::RateLimited>(&result);
   return (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
-         (waited.reached ? blocker_suffix(cluster, global, options, waited) : ": no server has replied yet") +
-         (limited ? "; " + limited->quota.text() : "");
+         blocker_suffix(cluster, global, options, waited) + (limited ? "; " + limited->quota.text() : "");
 }
 
 }  // namespace
@@ -104,6 +113,7 @@ std::vector<std::string> explain_wait(const Acquired& acquired, ClusterClient& c
   switch (acquired.verdict) {
     case Verdict::blocked:
     case Verdict::timed_out:
+    case Verdict::rate_limited:
       return {options.not_acquired() + why_not_in_time(acquired, cluster, global, options)};
     case Verdict::too_late:
       return {why_too_late(options)};

@@ -1,9 +1,9 @@
 #include <algorithm>
-#include <set>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/renewer_socket.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/base/parse_integer.hpp"
@@ -39,8 +39,8 @@ std::vector<lock::Token> shown_by_script() {
 client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& endpoints) {
   auto ancestries = client::parse_ancestry(cli::environment("LOCKD_SESSIONS"));
   ancestries[base::ClusterId()] = {parent_without_cluster(endpoints, ancestries), shown_by_script()};
-  for (const auto& hold : announced_holds(HoldKind::while_pid)) {
-    auto& tokens = ancestries[base::ClusterId(hold.scope)].tokens;
+  for (const auto& hold : announced_holds()) {
+    auto& tokens = ancestries[hold.cluster].tokens;
     if (std::ranges::find(tokens, hold.token) == tokens.end()) tokens.push_back(hold.token);
   }
   return ancestries;
@@ -50,7 +50,7 @@ std::vector<lock::Token> detached_holds_above() {
   std::vector<lock::Token> tokens;
   for (const auto& [cluster, ancestry] : ancestry_of_this_process({}))
     tokens.insert(tokens.end(), ancestry.tokens.begin(), ancestry.tokens.end());
-  for (const auto& hold : announced_holds(HoldKind::plain)) tokens.push_back(hold.token);
+  for (const auto& note : plain_notes_above({})) tokens.push_back(note.token);
   return tokens;
 }
 
@@ -70,19 +70,12 @@ std::map<base::ClusterId, std::vector<lock::Token>> tokens_renewed_at(
   return renewed;
 }
 
-std::vector<lock::Token> plain_holds_beside(const std::vector<std::string>& names, std::uint64_t client) {
-  // A session may show only 64 tokens, and those that it may re-acquire matter more.
-  constexpr std::size_t kTokensMax = 16;
-  std::set<lock::Token> tokens;
-  for (const auto& hold : announced_holds(HoldKind::plain)) {
-    if (hold.scope == client && tokens.size() < kTokensMax) tokens.insert(hold.token);
+void add_plain_holds_beside(const std::vector<std::string>& names, std::uint64_t client,
+                            client::AncestryMap& ancestries) {
+  for (const auto& note : plain_notes_above(names)) {
+    auto& tokens = ancestries[note.cluster].tokens;
+    if (note.client == client && std::ranges::count(tokens, note.token) == 0) tokens.push_back(note.token);
   }
-  if (tokens.empty()) return {};
-  for (const auto& renewer : RenewerSocket::list()) {
-    if (std::ranges::any_of(names, [&](const auto& name) { return renewer.may_have(name); }))
-      tokens.erase(renewer.token);
-  }
-  return {tokens.begin(), tokens.end()};
 }
 
 }  // namespace lockctl

@@ -15,11 +15,9 @@
 namespace lockctl {
 namespace {
 
-const char* socket_kind_of(HoldKind kind) {
-  return kind == HoldKind::while_pid ? "lockctl-keeps" : "lockctl-holds";
-}
+constexpr const char* kAnnouncementSockets = "lockctl-keeps";
 
-// The numbers of the socket of one link are PID/STARTED/SCOPE/TOKEN/ACQUIRER/RANK/OWNER.
+// The numbers of the socket of one link are PID/STARTED/CLUSTER/TOKEN/ACQUIRER/RANK/OWNER.
 struct Announcement {
   SocketName socket;
   OwnerLink link;
@@ -34,17 +32,17 @@ std::optional<Announcement> parse_announcement(const SocketName& socket) {
   const cli::Process process{.pid = static_cast<pid_t>(fields[0]), .started = fields[1]};
   return Announcement{.socket = socket,
                       .link = {process, fields[6] == 1},
-                      .hold = {fields[2], lock::Token(fields[3])},
+                      .hold = {base::ClusterId(fields[2]), lock::Token(fields[3])},
                       .acquirer = static_cast<pid_t>(fields[4]),
                       .rank = fields[5]};
 }
 
 // Returns the announcements of each chain.
-std::vector<std::vector<Announcement>> read_chains(HoldKind kind) {
+std::vector<std::vector<Announcement>> read_chains() {
   std::map<std::tuple<std::uint64_t, std::uint64_t, pid_t>, std::vector<Announcement>> by_acquire;
-  for (const auto& socket : listening_sockets(socket_kind_of(kind))) {
+  for (const auto& socket : listening_sockets(kAnnouncementSockets)) {
     if (const auto one = parse_announcement(socket))
-      by_acquire[{one->hold.scope, one->hold.token.value, one->acquirer}].push_back(*one);
+      by_acquire[{one->hold.cluster.value, one->hold.token.value, one->acquirer}].push_back(*one);
   }
   std::vector<std::vector<Announcement>> chains;
   for (auto& [key, chain] : by_acquire) {
@@ -92,21 +90,21 @@ bool is_kept_for_this_process(const std::vector<Announcement>& chain) {
 
 }  // namespace
 
-std::vector<int> announce_hold(HoldKind kind, const OwnerChain& owners, const AnnouncedHold& hold) {
+std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& hold) {
   std::vector<int> sockets;
   for (const auto& [process, is_owner] : owners) {
-    const int fd =
-        listen_on({socket_kind_of(kind),
-                   {static_cast<std::uint64_t>(process.pid), process.started, hold.scope, hold.token.value,
-                    static_cast<std::uint64_t>(::getpid()), sockets.size(), is_owner ? 1U : 0U}});
+    const int fd = listen_on(
+        {kAnnouncementSockets,
+         {static_cast<std::uint64_t>(process.pid), process.started, hold.cluster.value, hold.token.value,
+          static_cast<std::uint64_t>(::getpid()), sockets.size(), is_owner ? 1U : 0U}});
     if (fd < 0) break;
     sockets.push_back(fd);
   }
   return sockets;
 }
 
-std::vector<AnnouncedHold> announced_holds(HoldKind kind) {
-  const auto chains = read_chains(kind);
+std::vector<AnnouncedHold> announced_holds() {
+  const auto chains = read_chains();
   if (chains.empty()) return {};
   const auto lineage = lineage_of(::getpid());
   std::vector<AnnouncedHold> found;
@@ -115,10 +113,6 @@ std::vector<AnnouncedHold> announced_holds(HoldKind kind) {
       found.push_back(chain.front().hold);
   }
   return found;
-}
-
-bool runs_under_plain_hold(lock::Token token) {
-  return std::ranges::count(announced_holds(HoldKind::plain), token, &AnnouncedHold::token) > 0;
 }
 
 bool is_left_by_subshell(lock::Token token) {
@@ -131,8 +125,7 @@ bool is_left_by_subshell(lock::Token token) {
     return chain.front().hold.token == token && have_all_exited(chain);
   };
   return std::ranges::any_of(RenewerSocket::list(), is_for_ancestor) &&
-         (std::ranges::any_of(read_chains(HoldKind::while_pid), is_left) ||
-          std::ranges::any_of(read_chains(HoldKind::plain), is_left));
+         std::ranges::any_of(read_chains(), is_left);
 }
 
 }  // namespace lockctl

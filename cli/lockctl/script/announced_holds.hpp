@@ -1,4 +1,4 @@
-// Lets other lockctl processes on this machine find the detached holds that they run under.
+// Lets other lockctl processes on this machine find the holds of `acquire --while-pid` that they run under.
 //
 // A command of a script does not get the token of the script's `acquire`. The lease renewer therefore listens
 // on one abstract socket for each link of the hold's owner chain (hold_owners.hpp), whose name identifies the
@@ -6,7 +6,6 @@
 // with the renewer.
 #pragma once
 
-#include <cstdint>
 #include <vector>
 
 #include "cli/lockctl/script/hold_owners.hpp"
@@ -14,19 +13,16 @@
 
 namespace lockctl {
 
-// Only the commands under `acquire --while-pid` may re-acquire its hold.
-enum class HoldKind : std::uint8_t { while_pid, plain };
-
 struct AnnouncedHold {
-  std::uint64_t scope;  // the id of the cluster, or the client_hash() of a plain hold
+  base::ClusterId cluster;
   lock::Token token;
 };
 
 // Returns the sockets, which are closed on exec. If one cannot be opened, its link and the later ones do not
 // get the hold.
-std::vector<int> announce_hold(HoldKind kind, const OwnerChain& owners, const AnnouncedHold& hold);
+std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& hold);
 
 // Returns the holds that belong to this process, to an ancestor, or to a script that has left it behind.
-std::vector<AnnouncedHold> announced_holds(HoldKind kind);
+std::vector<AnnouncedHold> announced_holds();
 
 }  // namespace lockctl

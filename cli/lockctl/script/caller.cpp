@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/process/process_probe.hpp"
+#include "core/base/bytes.hpp"
 
 namespace lockctl {
 namespace {
@@ -52,8 +53,12 @@ std::vector<cli::Process> calling_shells() {
   return shells;
 }
 
-bool shares_input(pid_t one, pid_t other) {
-  return ::syscall(SYS_kcmp, one, other, KCMP_FILE, 0, 0) == 0;
+// A service manager starts the commands of each unit in that unit's control group.
+std::uint64_t unit_below(const cli::Process& caller, const std::vector<cli::Process>& lineage) {
+  const auto at = std::ranges::find(lineage, caller.pid, &cli::Process::pid);
+  if (at == lineage.begin() || at == lineage.end() || is_shell(caller.pid)) return 0;
+  const auto groups = control_groups_of(at[-1].pid);
+  return groups == control_groups_of(caller.pid) ? 0 : std::uint64_t{base::crc32c(groups)} + 1;
 }
 
 // An interactive shell leads a process group and ignores SIGTTOU (POSIX, sh, "Asynchronous Events"). Without

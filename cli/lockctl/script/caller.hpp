@@ -1,6 +1,7 @@
 // Finds the script, the interactive shell or the other program that has called this process.
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "cli/common/process.hpp"
@@ -12,8 +13,9 @@ namespace lockctl {
 // exited.
 std::vector<cli::Process> calling_shells();
 
-// Returns true if both read one open file, as a shell and its foreground command do.
-bool shares_input(pid_t one, pid_t other);
+// Identifies the unit of the service manager `caller` through which `lineage` descends from it. Returns 0 if
+// the caller has no units.
+std::uint64_t unit_below(const cli::Process& caller, const std::vector<cli::Process>& lineage);
 
 bool is_interactive_shell(const cli::Process& process);
 

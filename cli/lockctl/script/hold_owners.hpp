@@ -1,4 +1,4 @@
-// Decides which process took the lock of a renewed `acquire`. Only commands below that process run under
+// Decides which process took the lock of `acquire --while-pid`. Only commands below that process run under
 // the hold (docs/reference/nesting.md).
 //
 // It is not the process of --while-pid: background jobs of a script all pass the same $$. Nor is it the

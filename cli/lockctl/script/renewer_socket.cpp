@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cli/lockctl/script/name_bits.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {
@@ -29,13 +30,6 @@ std::uint64_t hash_of(const lock::DetachedEntry& id) {
   return base::crc32c(std::to_string(id.session.value) + "/" + std::to_string(id.acquire.value));
 }
 
-std::uint64_t bits_of(const std::string& lock_name) {
-  std::uint64_t bits = 0;
-  for (int shift = 0; shift < 30; shift += 6)
-    bits |= std::uint64_t{1} << (base::crc32c(lock_name) >> shift) % 64;
-  return bits;
-}
-
 bool has_received(int connection, char expected) {
   char message = 0;
   ::recv(connection, &message, 1, MSG_DONTWAIT);
@@ -55,10 +49,8 @@ std::vector<RenewerSocket> RenewerSocket::list() {
 RenewerSocket RenewerSocket::of(base::ClusterId cluster, const std::vector<std::string>& endpoints,
                                 lock::Token token, const lock::DetachedEntry& entry,
                                 const std::vector<std::string>& names, pid_t script) {
-  std::uint64_t bits = 0;
-  for (const auto& one : names) bits |= bits_of(one);
-  return {
-      token, hash_of(cluster), hash_of(endpoints), hash_of(entry), bits, static_cast<std::uint64_t>(script)};
+  return {token,          hash_of(cluster),     hash_of(endpoints),
+          hash_of(entry), bits_of_names(names), static_cast<std::uint64_t>(script)};
 }
 
 SocketName RenewerSocket::name() const {
@@ -78,7 +70,7 @@ bool RenewerSocket::has_entry(const lock::DetachedEntry& id) const {
 }
 
 bool RenewerSocket::may_have(const std::string& lock_name) const {
-  return (bits_of(lock_name) & ~name_bits) == 0;
+  return may_have_name(name_bits, lock_name);
 }
 
 bool RenewerSocket::dismiss() const {

@@ -1,5 +1,5 @@
-// The socket of the lease renewer of an `acquire`. Its name describes the entry to other lockctl processes on
-// this machine, and a `release` dismisses the renewer through it.
+// The socket of the lease renewer of `acquire --while-pid`. Its name describes the entry to other lockctl
+// processes on this machine, and a `release` dismisses the renewer through it.
 #pragma once
 
 #include <cstdint>

@@ -11,19 +11,19 @@
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/process_names.hpp"
 #include "cli/lockctl/script/script_mark.hpp"
+#include "cli/lockctl/script/waiting_processes.hpp"
 
 namespace lockctl {
 
-std::optional<WatchedScript> WatchedScript::open(pid_t pid, bool has_work) {
+std::optional<WatchedScript> WatchedScript::open(pid_t pid) {
   const int descriptor = static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
   if (descriptor < 0) return std::nullopt;
-  return WatchedScript(cli::find_process(pid).value_or(cli::Process{.pid = pid}), descriptor, has_work);
+  return WatchedScript(cli::find_process(pid).value_or(cli::Process{.pid = pid}), descriptor);
 }
 
-WatchedScript::WatchedScript(cli::Process script, int descriptor, bool has_work)
+WatchedScript::WatchedScript(cli::Process script, int descriptor)
     : script_(script),
       descriptor_(descriptor),
-      has_work_(has_work),
       ancestors_(lineage_of(script.parent)),
       own_lineage_(lineage_of(::getpid())) {}
 
@@ -50,7 +50,7 @@ void WatchedScript::mark() const {
 base::Duration WatchedScript::scan() {
   constexpr base::Duration kIdlePause = std::chrono::seconds(1), kPauseMax = std::chrono::milliseconds(200);
   is_running_ = !has_exited();
-  if (!is_stopping_ && (is_running_ || !has_work_)) return kIdlePause;
+  if (!is_stopping_ && is_running_) return kIdlePause;
   const auto begun = std::clock();
   update();
   const std::chrono::microseconds took(std::clock() - begun);
@@ -120,45 +120,9 @@ std::vector<cli::Process> WatchedScript::work() const {
 std::vector<cli::Process> WatchedScript::keepers() const {
   if (is_running_ || is_stopping_) return {};
   auto processes = work();
-  const auto waiting = waiting_processes();
+  const auto waiting = waiting_processes(members_, waiters_);
   std::erase_if(processes, [&](const cli::Process& process) { return waiting.contains(process.pid); });
   return processes;
-}
-
-void WatchedScript::set_waiters(const std::vector<pid_t>& pids) {
-  waiters_.clear();
-  for (const pid_t pid : pids) {
-    if (members_.contains(pid)) waiters_.push_back(members_.at(pid));
-  }
-}
-
-// Returns the waiters with their ancestors, their helper processes and the later stages of their pipelines.
-// The other children of an ancestor may be working.
-std::set<pid_t> WatchedScript::waiting_processes() const {
-  std::set<pid_t> waiting;
-  std::vector<pid_t> open;
-  for (const auto& waiter : waiters_) {
-    if (lockctl::has_exited(waiter)) continue;
-    for (const auto& helper : cli::descendants_of(waiter.pid)) waiting.insert(helper.pid);
-    open.push_back(waiter.pid);
-  }
-  std::multimap<std::uint64_t, pid_t> readers;  // by pipe
-  std::map<pid_t, std::uint64_t> outputs;
-  for (const auto& [pid, member] : members_) {
-    if (open.empty()) break;
-    const auto pipes = open_pipes_of(pid);
-    for (const auto pipe : pipes.read) readers.emplace(pipe, pid);
-    if (pipes.standard_output) outputs[pid] = *pipes.standard_output;
-  }
-  while (!open.empty()) {
-    const pid_t pid = open.back();
-    open.pop_back();
-    if (!members_.contains(pid) || !waiting.insert(pid).second) continue;
-    open.push_back(members_.at(pid).parent);
-    if (!outputs.contains(pid)) continue;
-    while (const auto reader = readers.extract(outputs.at(pid))) open.push_back(reader.mapped());
-  }
-  return waiting;
 }
 
 void WatchedScript::signal_script(int signal) const {

@@ -1,4 +1,4 @@
-// The process for which the lease of an `acquire` is renewed, and the processes that it starts.
+// The process of `acquire --while-pid`, and the processes that it starts.
 //
 // They are not descendants of lockctl. Nothing is read while the script runs undisturbed. Once it has exited
 // or is being stopped, each scan reads them from /proc, and recognizes orphans by their mark.
@@ -18,9 +18,9 @@ namespace lockctl {
 
 class WatchedScript : public WatchedWork {
  public:
-  // With `has_work`, the processes that the script starts after this one keep the lock when it has exited.
+  // The processes that the script starts after this one keep the lock when it has exited.
   // Returns nullopt and sets errno on failure. The descriptor stays open for the life of the process.
-  static std::optional<WatchedScript> open(pid_t pid, bool has_work);
+  static std::optional<WatchedScript> open(pid_t pid);
 
   const cli::Process& process() const { return script_; }
   // Returns a pidfd, which is readable once the script has exited.
@@ -41,30 +41,27 @@ class WatchedScript : public WatchedWork {
   std::vector<cli::Process> work() const override;
   // Returns those that keep the lock after the script has exited.
   std::vector<cli::Process> keepers() const;
-  // These processes wait for the lock, so they keep it no longer, nor do those that only wait for them. A pid
-  // that is not of the work is ignored.
-  void set_waiters(const std::vector<pid_t>& pids);
+  // These processes wait for the lock. See waiting_processes().
+  void set_waiters(std::vector<pid_t> pids) { waiters_ = std::move(pids); }
 
   void begin_stop() override { is_stopping_ = true; }
   void terminate() override;
   void kill() override;
 
  private:
-  WatchedScript(cli::Process script, int descriptor, bool has_work);
+  WatchedScript(cli::Process script, int descriptor);
   void update();
   void add(pid_t pid);
   void add_orphans(const std::vector<pid_t>& pids);
-  std::set<pid_t> waiting_processes() const;
   void signal_script(int signal) const;
   void signal_commands(int signal);
 
   cli::Process script_;
   int descriptor_;
-  bool has_work_;
   std::vector<cli::Process> ancestors_;    // of the script
   std::vector<cli::Process> own_lineage_;  // of the `lockctl acquire`, itself first
   std::map<pid_t, cli::Process> members_;  // without the script and lease renewers
-  std::vector<cli::Process> waiters_;
+  std::vector<pid_t> waiters_;
   base::Duration pause_ = kStoppingScanPeriod;
   bool is_running_ = true;
   bool is_complete_ = true;  // The last scan has missed no process.

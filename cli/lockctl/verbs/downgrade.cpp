@@ -7,7 +7,7 @@
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "cli/lockctl/script/script.hpp"
+#include "cli/lockctl/script/local_shell.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/holder/calls.hpp"
@@ -37,8 +37,9 @@ struct Downgrade : Hold {};
 
 // Returns the caller's own entry, or that of an enclosing run if that is later, and so nearer.
 base::Variant<lock::ListedEntry, lock::Code> choose_with_runs(const ClusterClient& cluster,
+                                                              const LocalShell& shell,
                                                               const lock::EntryList& list) {
-  auto choice = choose_entry(list);
+  auto choice = holder::choose_entry(shell, list);
   const auto* code = base::get_if<lock::Code>(&choice);
   if (code != nullptr && *code == lock::Code::inner_entry_has_ended) return choice;
   const auto enclosing = cluster.protocol().runs_under().sessions;
@@ -52,15 +53,16 @@ base::Variant<lock::ListedEntry, lock::Code> choose_with_runs(const ClusterClien
 
 // Most holds have one entry, and need only one request.
 client::Outcome downgrade_own_entry(const Global& global, ClusterClient& cluster, lock::Downgrade request) {
-  const auto servers = cluster.for_entries(global.timeout);
+  const auto servers = cluster.for_shell(global.timeout);
   request.refuses_nested = true;
   auto outcome = servers.ask(lock::Operation(request));
   const auto* refused = holder::reply_as<lock::Refused>(outcome);
   if (refused == nullptr || refused->code != lock::Code::entry_not_named) return outcome;
-  auto listed = list_entries(servers, request.name, request.token);
+  LocalShell shell(servers);
+  auto listed = holder::list_entries(shell, request.name, request.token).run();
   const auto* list = holder::reply_as<lock::EntryList>(listed);
   if (list == nullptr) return listed;
-  const auto choice = choose_with_runs(cluster, *list);
+  const auto choice = choose_with_runs(cluster, shell, *list);
   if (const auto* entry = base::get_if<lock::ListedEntry>(&choice)) {
     request.entry = {entry->session, entry->acquire};
   } else if (const auto code = base::get<lock::Code>(choice); code != lock::Code::release_of_attached) {

@@ -7,6 +7,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/output/suggested_command.hpp"
 #include "core/holder/calls.hpp"
 #include "core/holder/confirmation.hpp"
 
@@ -44,16 +45,11 @@ int print_not_held(const Global& global, const Hold& hold, const std::string& li
 }
 
 int print_not_own(const Global& global, const Hold& hold) {
-  return print_not_held(global, hold,
-                        hold.name + " is not held by this script: already released, lost, or acquired " +
-                            "elsewhere; for another caller's hold, pass --token or --owner");
-}
-
-client::Outcome find_entries(const Global& global, const Hold& hold, const EntryClient& servers,
-                             bool of_ancestors) {
-  const auto name = global.full_name(hold.name);
-  return hold.is_token_given ? list_entries(servers, name, hold.token)
-                             : find_own_hold(servers, name, hold.token, of_ancestors);
+  return print_not_held(
+      global, hold,
+      hold.name + " is not held by this script: already released, lost, or acquired " +
+          "by another script or step; for another caller's hold, pass --token or --owner, as `" +
+          suggested_command(global, "status", global.full_name(hold.name), {}) + "` shows");
 }
 
 namespace {
@@ -65,7 +61,9 @@ std::optional<int> find_own_token(const Global& global, Hold& hold) {
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const OneShot request{"find the hold of " + hold.name, {}};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
-  const auto outcome = find_entries(global, hold, cluster.for_entries(global.timeout), /*of_ancestors=*/true);
+  LocalShell shell(cluster.for_shell(global.timeout));
+  shell.include_ancestors();
+  const auto outcome = holder::find_own_hold(shell, global.full_name(hold.name), hold.token).run();
   if (const auto* list = holder::reply_as<lock::EntryList>(outcome)) hold.token = list->token;
   if (hold.token && holder::has_reply(outcome)) return std::nullopt;
   return conclude(global, request, cluster, outcome,

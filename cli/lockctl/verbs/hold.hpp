@@ -33,10 +33,6 @@ using UseOfHold = std::function<int(const Hold&, const lock::EntryList&)>;
 // Calls `use` with a hold that has its token, and with the owner's entry if the hold has an owner. Returns
 // the exit code, which is 1 if the owner holds nothing, and 125 if its hold belongs to another account.
 int with_token(const Global& global, Hold hold, const UseOfHold& use);
-// Returns the entries of the hold, which is that of the calling script unless it has a token, or else the
-// outcome of the request. See find_own_hold().
-client::Outcome find_entries(const Global& global, const Hold& hold, const EntryClient& servers,
-                             bool of_ancestors);
 // Reports that the calling script has no such hold, and returns the exit code.
 int print_not_own(const Global& global, const Hold& hold);
 // Reports that the hold has ended, and returns the exit code.

@@ -7,7 +7,7 @@
 #include "cli/common/printable.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/output/job_text.hpp"
-#include "cli/lockctl/verbs/suggested_command.hpp"
+#include "cli/lockctl/output/suggested_command.hpp"
 #include "core/api/job_health.hpp"
 #include "core/base/duration.hpp"
 #include "core/schedule/schedule.hpp"

@@ -26,6 +26,9 @@ Examples:
   # List the names that begin with builds/
   lockctl ls builds/
 
+  # List the locks that have been held for more than four hours
+  lockctl ls --older-than 4h
+
   # List the jobs of `once --every` that did not run on time, and how late they are
   lockctl ls --late
 
@@ -43,6 +46,7 @@ struct List {
   lock::Consistency consistency;
   bool late = false;
   std::string owner;
+  std::optional<base::Duration> older_than;
 };
 
 std::string mode_of(const lock::NameView& view) {
@@ -86,6 +90,7 @@ int list_names(const Global& global, const List& list) {
   const lock::List query{global.full_name(list.prefix), "", true};
   const int code = replies.list(global, query, list.consistency, [&](lock::NameView view) {
     if (!list.owner.empty() && !put_owner_first(global, view, list.owner)) return;
+    if (list.older_than && (view.holders.empty() || view.holders.front().held_for < *list.older_than)) return;
     rows.push_back(row_of(global, view));
     if (global.output == Output::json) print(json_of(global, view));
   });
@@ -135,7 +140,7 @@ int execute(const Global& global, const List& list) {
 }
 
 struct ListFlags {
-  std::string prefix, owner;
+  std::string prefix, owner, older_than;
   bool late = false, is_prefix = false;
   ConsistencyFlags consistency;
 
@@ -144,12 +149,16 @@ struct ListFlags {
     flags.toggle("--prefix", is_prefix, "No effect, because the argument is always a prefix");
     flags.toggle("--late", late, "List only scheduled jobs that are late");
     flags.value("--owner", owner, "ID", "List only the locks that this owner holds");
+    flags.value("--older-than", older_than, "DURATION",
+                "List only the locks with a hold of at least this age");
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
     const auto read_consistency = consistency.read();
     if (late && !owner.empty()) throw UsageError("--owner cannot be used with --late");
-    return action_for(global, List{prefix, read_consistency, late, owner});
+    if (late && !older_than.empty()) throw UsageError("--older-than cannot be used with --late");
+    const auto age = read_maybe_duration("--older-than", older_than);
+    return action_for(global, List{prefix, read_consistency, late, owner, age});
   }
 };
 

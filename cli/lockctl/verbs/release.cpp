@@ -1,7 +1,9 @@
 // lockctl release: ends a hold.
+#include "core/holder/release.hpp"
+
 #include <cerrno>
 #include <cstring>
-#include <utility>
+#include <optional>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/call_action.hpp"
@@ -10,32 +12,38 @@
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/output/suggested_command.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/renewer/deferred_release.hpp"
-#include "cli/lockctl/script/script.hpp"
+#include "cli/lockctl/run/endless_hold.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/release_all.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/holder/calls.hpp"
-#include "core/holder/verbs/single_request.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kReleaseHelp = R"(
-Release a lock that `lockctl acquire` took. The script that has acquired it needs no token. For a
-hold of several names, give any one of them; all are released. In a trap, the release takes effect
-when the script's foreground command has ended.
+Release a lock that `lockctl acquire` took. Without a token or an owner, this ends only what its
+caller has acquired. For a hold of several names, give any one of them; all are released.
+
+The release takes effect when the processes that the calling shell has started under the lock have
+ended. lockctl names them and returns at once. Jobs under nohup or setsid do not count, and a
+process that has outlived its parent counts for 10 seconds. From outside a script that has used
+--while-pid, the release acts as `lockctl break`: the lock is free once that script is stopped.
+--now frees the lock at once in both cases, even if work is still running.
 
 If the lock was re-acquired, this ends the calling shell's own entry. Another caller can end only a
 hold's single entry, or one of several whose shells have all exited. To end the hold of `run` or
 `flock`, use `lockctl break`.
 
 Examples:
-  # Acquire a lock, work, and release it
-  lockctl acquire deploy || exit
-  trap 'lockctl release deploy' EXIT
+  # Hold a lock for a part of a script
+  lockctl acquire --while-pid $$ deploy || exit
   ./deploy.sh
+  lockctl release deploy
 
   # Release what `lockctl acquire --owner pipeline-17` took, on any machine
   lockctl release deploy --owner pipeline-17
@@ -44,10 +52,12 @@ Examples:
   lockctl release --owner pipeline-17
 
 Exit codes:
-  0    The lock was released
+  0    The lock was released, or will be when its work has ended
   1    The lock is not held by this script, token or owner: released, expired, broken or never
        acquired; without NAME: the owner holds no lock
   2    The hold belongs to a running command or to several shells, or the usage is invalid
+  120  Outcome unknown: the lock may stay held
+  124  No server replied, so the lock stays held
   125  The hold belongs to another account
 
 Environment:
@@ -56,152 +66,124 @@ Environment:
 JSON output:
   name, token, released (true); if the hold had ended: name, any token or owner, held (false))";
 
-struct Release : Hold {};
-
-lock::Release release_request(const Global& global, const Hold& release) {
-  return {global.full_name(release.name), release.token};
-}
-
-struct Attempt {
-  client::Outcome outcome;
-  lock::Token token;
-  std::optional<lock::ListedEntry> deferred = {};  // It is to be released when `commands` have ended.
-  std::vector<cli::Process> commands = {};
+struct Release : Hold {
+  bool now = false;
+  bool tells_name = false;  // The user has not named the lock.
 };
 
-// The servers' reply gives the reason, or ends the only entry of an account that may not list it.
-Attempt release_unlisted(const EntryClient& servers, const std::string& name, lock::Token token) {
-  return {servers.ask(lock::Operation(lock::Release{.name = name, .token = token, .refuses_nested = true})),
-          token};
+holder::ReleaseOptions release_options_of(const Global& global, const Release& release) {
+  return {global.full_name(release.name), release.token, release.is_token_given, release.owner, release.now};
 }
 
-Attempt release_unless_interrupted(const EntryClient& servers, const std::string& name, lock::Token token,
-                                   const lock::ListedEntry& entry) {
-  auto commands = interrupted_commands(entry);
-  if (commands.empty()) return {release_entry(servers, name, token, entry), token};
-  return {lock::Reply(lock::Released{}), token, entry, std::move(commands)};
+// The command must also work in another shell, because the script may exit now.
+void report_kept_lock(const Global& global, const Release& release) {
+  const auto name = global.full_name(release.name);
+  const auto notes = notes_above(name);
+  const auto token = release.token || notes.empty() ? release.token : notes.front().token;
+  print_notice(/*quiet=*/false,
+               release.name + " may stay held; when the cluster is back, " +
+                   (token || !release.owner.empty()
+                        ? how_to_free(global, name, token, release.owner)
+                        : "`" + suggested_command(global, "status", name, {}) + "` shows how to free it"));
 }
 
-// If another client ends the chosen entry first, the choice is made again.
-Attempt release_chosen(const Global& global, Hold hold, const EntryClient& servers) {
-  const auto name = global.full_name(hold.name);
-  for (std::optional<lock::ListedEntry> missed;; hold.is_token_given = true) {
-    const auto listed = find_entries(global, hold, servers, /*of_ancestors=*/false);
-    const auto* list = holder::reply_as<lock::EntryList>(listed);
-    if (list != nullptr) hold.token = list->token;
-    if (!hold.token || !holder::has_reply(listed)) return {listed, hold.token};
-    if (list == nullptr) return release_unlisted(servers, name, hold.token);
-    const auto choice = choose_entry(*list);
-    if (const auto* code = base::get_if<lock::Code>(&choice)) {
-      if (*code == lock::Code::release_of_attached) return release_unlisted(servers, name, hold.token);
-      return {lock::Reply(lock::refusal(*code, name)), hold.token};
-    }
-    const auto& entry = base::get<lock::ListedEntry>(choice);
-    auto attempt = release_unless_interrupted(servers, name, hold.token, entry);
-    if (!holder::reply_as<lock::NotHeld>(attempt.outcome) || std::exchange(missed, entry) == entry)
-      return attempt;
+int report_not_released(const Global& global, const Release& release) {
+  if (!release.owner.empty())
+    return print_not_held(global, release, release.name + " is not held by the owner " + release.owner);
+  if (!release.token) return print_not_own(global, release);
+  return print_not_held(
+      global, release, release.title() + " is not held: already released, expired, broken or never acquired");
+}
+
+int report_released(const Global& global, const Release& release, const holder::ReleaseResult& result) {
+  using Kind = holder::ReleaseResult::Kind;
+  if (result.kind == Kind::kept) {
+    print_notice(global.quiet,
+                 "this release could mean the entry of a job or container too, so the script "
+                 "holds " +
+                     release.name + " until it ends; --now ends its entry at once");
+  } else if (result.kind == Kind::broken) {
+    print_notice(global.quiet, release.name +
+                                   " belongs to a script with --while-pid, and is free once that "
+                                   "script has been stopped; if it is dead, repeat with --now");
+  } else {
+    if (result.entry) remove_notes(result.entry->name, result.entry->id(), result.entry->entry.origin);
+    if (release.tells_name && result.kind == Kind::sent)
+      print_notice(global.quiet, "released " + release.name);
   }
-}
-
-void print_released(const Global& global, const Hold& hold) {
   if (global.output == Output::json)
-    print(json_object({{"name", hold.name}, {"token", hold.token.value}, {"released", true}}));
-}
-
-int report(const Global& global, const Hold& hold, ClusterClient& cluster, const client::Outcome& outcome) {
-  OneShot request{"release", lock::Operation(release_request(global, hold))};
-  const auto* refused = holder::reply_as<lock::Refused>(outcome);
-  if (refused && refused->code == lock::Code::inner_entry_has_ended) request.refused_code = cli::kNo;
-  return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {
-    if (base::holds_alternative<lock::NotHeld>(reply) && !hold.token) return print_not_own(global, hold);
-    if (base::holds_alternative<lock::NotHeld>(reply)) {
-      return print_not_held(
-          global, hold, hold.title() + " is not held: already released, expired, broken or never acquired");
-    }
-    if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
-    print_released(global, hold);
-    return cli::kYes;
-  });
-}
-
-// A session that runs under none cannot end the entry of an enclosing `run`.
-ClusterClient open_client(const std::vector<std::string>& endpoints) {
-  return {endpoints, kSessionTtl, "release", {.is_nested = false}};
-}
-
-int defer_release(const Global& global, const Hold& hold, const std::vector<std::string>& endpoints,
-                  const Attempt& attempt) {
-  print_notice(/*quiet=*/false, hold.name + " will be released when these processes have ended: " +
-                                    describe_processes(attempt.commands));
-  finish_messages();
-  const bool is_started = release_after(attempt.commands, [&] {
-    auto cluster = open_client(endpoints);
-    release_entry(cluster.for_entries(global.timeout), global.full_name(hold.name), hold.token,
-                  *attempt.deferred);
-    cluster.dismiss();
-  });
-  if (!is_started)
-    return fail(std::string("cannot start the process of the release: ") + std::strerror(errno));
-  print_released(global, hold);
+    print(json_object({{"name", release.name}, {"token", release.token.value}, {"released", true}}));
   return cli::kYes;
 }
 
-// `of_owner` is the owner's entry, if the hold has an owner. `tells_name`: the user has not named the lock.
-int release_found(const Global& global, Hold hold, const lock::EntryList& of_owner, bool tells_name = false) {
+int report_release(const Global& global, const Release& release, ClusterClient& cluster,
+                   const holder::ReleaseResult& result) {
+  OneShot request{"release", {}};
+  if (!release.owner.empty()) request.refusal_context = request_for_owner(global, release).refusal_context;
+  const bool is_break = result.kind == holder::ReleaseResult::Kind::broken;
+  if (is_break) {
+    request.refusal_context = release.name +
+                              " belongs to a script with --while-pid, so its release is a break; if that "
+                              "script is dead, use --now: ";
+  }
+  const int code = conclude(global, request, cluster, result.outcome, [&](const lock::Reply& reply) -> int {
+    if (base::holds_alternative<lock::NotHeld>(reply)) return report_not_released(global, release);
+    if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
+    return report_released(global, release, result);
+  });
+  if (!holder::has_reply(result.outcome) || holder::reply_as<lock::SessionExpired>(result.outcome))
+    report_kept_lock(global, release);
+  return code;
+}
+
+int execute(const Global& global, Release release) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  Attempt attempt;
-  {
-    auto cluster = open_client(endpoints.value());
-    const auto servers = cluster.for_entries(global.timeout);
-    attempt = of_owner.entries.empty() ? release_chosen(global, hold, servers)
-                                       : release_unless_interrupted(servers, global.full_name(hold.name),
-                                                                    hold.token, of_owner.entries.front());
-    hold.token = attempt.token;
-    if (tells_name && !attempt.deferred && holder::reply_as<lock::Released>(attempt.outcome))
-      print_notice(global.quiet, "released " + hold.name);
-    if (!attempt.deferred) return report(global, hold, cluster, attempt.outcome);
+  // A session that runs under none cannot end the entry of an enclosing `run`.
+  std::optional<ClusterClient> cluster(std::in_place, endpoints.value(), kSessionTtl, "release",
+                                       SessionOptions{.is_nested = false});
+  LocalShell shell(cluster->for_shell(global.timeout));
+  if (!release.now) shell.skip_pending_releases();
+  const auto result = holder::release(shell, release_options_of(global, release)).run();
+  release.token = result.token;
+  if (result.kind != holder::ReleaseResult::Kind::deferred)
+    return report_release(global, release, *cluster, result);
+  cluster.reset();
+  print_notice(/*quiet=*/false, release.name + " will be released when these processes have ended: " +
+                                    describe_processes(shell.work().value().processes()));
+  finish_messages();
+  if (!release_after_work(shell, result.entry.value(), endpoints.value())) {
+    return fail(std::string("cannot start the process of the release: ") + std::strerror(errno) + "; " +
+                release.name + " stays held");
   }
-  return defer_release(global, hold, endpoints.value(), attempt);
-}
-
-int execute(const Global& global, const Release& release) {
-  if (release.owner.empty()) return release_found(global, release, {});
-  return with_token(global, release, [&](const Hold& hold, const lock::EntryList& found) {
-    return release_found(global, hold, found);
-  });
-}
-
-int release_all_of(const Global& global, const std::string& owner) {
-  return release_all(global, owner, [&](const Hold& hold, const lock::EntryList& found) {
-    return release_found(global, hold, found, /*tells_name=*/true);
-  });
+  return report_released(global, release, result);
 }
 
 // No argument has this value. An empty NAME, as from an unset variable, must not release everything.
 constexpr std::string_view kNoName{"\0", 1};
 
 struct ReleaseFlags : HoldFlags {
+  bool now = false;
+
   void declare(Flags& flags) {
     name = kNoName;
     declare_token(flags, token);
     declare_owner(flags);
+    flags.toggle("--now", now, "Free the lock at once, even if its work is still running");
     flags.operand_unless({"--owner"}, "NAME", name, "Lock name; without it, all locks of the --owner");
   }
   Action read(const Global& global) const {
     if (name == kNoName) {
       if (owner.empty() || !token.empty()) throw UsageError("without NAME, give only --owner ID");
       check_owner(owner);
-      return [global, owner = owner] { return release_all_of(global, owner); };
+      return [global, owner = owner, now = now] {
+        return release_all(global, owner, [&](const Hold& hold, const lock::EntryList&) {
+          return execute(global, Release{hold, now, /*tells_name=*/true});
+        });
+      };
     }
-    const Release release{HoldFlags::read(global)};
-    auto action = action_for(global, release);
-    if (!release.owner.empty()) {
-      const holder::SingleRequest call{.question = request_for_owner(global, release).question,
-                                       .releases_entry = true};
-      return action_with_call(call, action);
-    }
-    return action_with_call(holder::SingleRequest{lock::Operation(release_request(global, release))}, action);
+    const Release release{HoldFlags::read(global), now};
+    return action_with_call(release_options_of(global, release), action_for(global, release));
   }
 };
 

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <vector>
 
+#include "cli/common/shell_word.hpp"
 #include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/suggested_command.hpp"
 
 namespace lockctl {
 namespace {
@@ -44,6 +46,11 @@ int release_all(const Global& global, const std::string& owner, const UseOfHold&
       replies.list(global, query, lock::Consistency::linearizable, [&](const lock::NameView& view) {
         if (may_belong_to(view, owner)) names.push_back(global.short_name(view.name));
       });
+  if (listed == cli::kNotInTime) {
+    print_notice(/*quiet=*/false, "the locks of " + owner + " may stay held; when the cluster is back, `" +
+                                      suggested_command(global, "release --owner=" + cli::shell_word(owner)) +
+                                      "` frees them");
+  }
   if (listed != cli::kYes) return listed;
   int result = cli::kNo;
   for (const auto& name : names) {

@@ -1,4 +1,5 @@
 // lockctl status: shows the holders, waiters and recorded outcome of a name.
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
@@ -13,16 +14,22 @@
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
+#include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/locked_file.hpp"
+#include "cli/lockctl/verbs/status_field.hpp"
 #include "cli/lockctl/verbs/status_hints.hpp"
 #include "cli/lockctl/verbs/status_wait.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "cli/lockctl/verbs/watch.hpp"
 #include "core/api/types.hpp"
+#include "core/base/cluster_family.hpp"
+#include "core/holder/calls.hpp"
 #include "core/holder/verbs/single_request.hpp"
 
 namespace lockctl {
@@ -38,6 +45,7 @@ struct SetStatus {
   std::string value;
   std::optional<lock::Token> token;
   lock::Millis ttl{0};
+  std::string owner;  // If it is set, the owner's hold gives the token.
 };
 struct ClearStatus {
   std::string name;
@@ -64,15 +72,41 @@ holder::SingleRequest request_of(const Global& global, const ClearStatus& clear)
   return {lock::Operation(lock::ClearStatus{global.full_name(clear.name), revision_of(clear.if_index)})};
 }
 
-// Both return the exit code.
-int execute(const Global& global, const SetStatus& set) {
-  const auto operation = request_of(global, set).question;
-  return request_once(global, {"status --set " + set.name, operation}, [&](const lock::Reply& reply) -> int {
+// Returns the token of the latest hold of the name that the calling script has acquired and not released,
+// which it may have lost since. Returns the outcome of the request instead if no server replies.
+base::Variant<std::optional<lock::Token>, client::Outcome> find_noted_token(const Global& global,
+                                                                            ClusterClient& cluster,
+                                                                            const std::string& name) {
+  const auto notes = notes_above(name);
+  if (notes.empty()) return std::optional<lock::Token>();
+  // Any reply identifies the cluster.
+  auto outcome = cluster.ask(lock::Query(lock::GetHealth{}), global.timeout).outcome;
+  if (!holder::has_reply(outcome)) return outcome;
+  const auto its = std::ranges::find(notes, base::family_of(cluster.driver().cluster()),
+                                     [](const HoldNote& note) { return base::family_of(note.cluster); });
+  return its == notes.end() ? std::nullopt : std::optional(its->token);
+}
+
+int write_record(const Global& global, SetStatus set) {
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  const OneShot request{"status --set " + set.name, {}};
+  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  const bool is_token_given = set.token.has_value();
+  if (!is_token_given) {
+    const auto found = find_noted_token(global, cluster, global.full_name(set.name));
+    if (const auto* failure = base::get_if<client::Outcome>(&found))
+      return conclude(global, request, cluster, *failure, unexpected);
+    set.token = base::get<std::optional<lock::Token>>(found);
+  }
+  const auto outcome = cluster.ask(request_of(global, set).question, global.timeout).outcome;
+  return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {
     if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
       return mismatch(global, set.name, *other);
     if (base::holds_alternative<lock::StaleToken>(reply)) {
       print_notice(global.quiet, set.name + ": not written: token " +
                                      std::to_string(set.token.value_or(lock::Token()).value) +
+                                     (is_token_given ? "" : ", which this shell has acquired,") +
                                      " no longer holds the lock");
       return holder::answer_code_of(reply);
     }
@@ -82,6 +116,15 @@ int execute(const Global& global, const SetStatus& set) {
     print(global.output == Output::json ? json_object({{"name", set.name}, {"index", index}})
                                         : std::to_string(index) + "\n");
     return holder::answer_code_of(reply);
+  });
+}
+
+// Both return the exit code.
+int execute(const Global& global, SetStatus set) {
+  if (set.owner.empty()) return write_record(global, set);
+  return with_token(global, {set.name, {}, true, set.owner}, [&](const Hold& hold, const lock::EntryList&) {
+    set.token = hold.token;
+    return write_record(global, set);
   });
 }
 
@@ -103,9 +146,13 @@ int execute(const Global& global, const ClearStatus& clear) {
 constexpr const char* kStatusHelp = R"(
 Show the holders of a lock, its wait queue and its status record, or write that record. If something
 blocks the name, the output ends with `hint` lines that explain it and `command` lines that free it;
--q omits both. Inside `lockctl run NAME`, --set uses the token of that hold, so the write is refused
-once the lock is lost. If that hold expires or is broken, or its command fails, the state `running`
-becomes `lost`, unless a waiter takes over.
+-q omits both. Inside `lockctl run NAME`, and in a script that has acquired NAME and not released
+it, --set uses the token of that hold, so the write is refused once the lock is lost. If that hold
+expires or is broken, or its command fails, the state `running` becomes `lost`, unless a waiter
+takes over.
+
+--field prints one value and nothing else. Of the record: state, value, code, writer or index. Of
+the first holder: holder, token, owner or note. Of the wait queue: waiters.
 
 The output also shows the pool, labels and drain reason of a pool member, and the schedule and last
 result of a job.
@@ -116,6 +163,9 @@ with `lockctl kv get KEY`, and lock it with `lockctl run --redis-key KEY`.
 Examples:
   # Show what holds or blocks a lock, and how to free it
   lockctl status deploy
+
+  # Wait for a job, and read only its result
+  url=$(lockctl status upload --wait --field value)
 
   # Deploy only if there is no freeze; an outage gives another exit code than 1
   lockctl status --held freeze; [ $? = 1 ] && ./deploy.sh
@@ -148,7 +198,7 @@ Exit codes:
   0    There is a holder or a record; --held: there is a holder, also of a broken hold;
        --wait: the state is done;
        --set, --clear: success
-  1    There is neither; --held: there is no holder;
+  1    There is neither; --held: there is no holder; --field: the field has no value;
        --wait: the state is failed or lost; --clear: there is no record;
        --set, --clear: the index does not match, or the token no longer holds the lock;
        --current: the lock became free without a new outcome
@@ -180,6 +230,7 @@ struct ReadStatus {
   std::string name;
   lock::Consistency consistency;
   std::string argument;  // the name as given, which may be the path of a file
+  std::string field = {};
 };
 
 holder::SingleRequest request_of(const Global& global, const ReadStatus& read) {
@@ -214,6 +265,7 @@ int execute(const Global& global, const ReadStatus& read) {
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
+    if (!read.field.empty()) return print_field(*view, read.field);
     print_status(global, *view);
     const bool is_file_locked = report_file(global, read.argument, *view);
     if (global.output != Output::json && !global.quiet) print(status_hints(global, *view));
@@ -242,7 +294,7 @@ int execute(const Global& global, const TestHeld& test) {
 }
 
 struct StatusFlags {
-  std::string name, set, if_index, code, value, token, ttl;
+  std::string name, set, if_index, code, value, token, owner, ttl, field;
   bool held = false, wait = false, current = false, watch = false, clear = false, is_new = false;
   std::string at_most;  // the timeout of --wait
   ConsistencyFlags consistency;
@@ -250,6 +302,7 @@ struct StatusFlags {
   void declare(Flags& flags) {
     declare_name(flags, name);
     flags.section("Reading options");
+    flags.value("--field", field, "FIELD", "Print only this field, such as value, state, holder or token");
     flags.toggle("--held", held, "Print nothing; exit with 0 if the lock is held, and with 1 if not");
     flags.toggle("--wait", wait, "Wait until the state is done, failed or lost; of a job, in this period");
     flags.toggle("--current", current, "With --wait, ignore an outcome from before the current hold");
@@ -261,6 +314,7 @@ struct StatusFlags {
     flags.value("--code", code, "N", "Exit code to store with --set");
     flags.value("--value", value, "TEXT|@FILE|-", "Value to store with --set; - is standard input");
     declare_token(flags, token);
+    flags.value("--owner", owner, "ID", "Instead of a token, the owner that was given to `lockctl acquire`");
     flags.value("-t,--ttl,--keep", ttl, "DURATION", "Time to keep the record of --set (default: 24h)");
     flags.toggle("--clear", clear, "Delete the record");
     flags.value("--if-index", if_index, "N", "Write or delete only if the record has this index (0: none)");
@@ -269,6 +323,7 @@ struct StatusFlags {
 
   Action read(const Global& global) const {
     check_forms();
+    if (!field.empty()) check_field(field);
     const auto read_consistency = consistency.read();
     const auto longest_wait = read_maybe_duration("-w", at_most);
     const auto checked = read_name(name_or_file_lock(global, name), global);
@@ -276,23 +331,28 @@ struct StatusFlags {
     if (held) return action_for(global, TestHeld{{checked, read_consistency, name}});
     if (watch) return action_for(global, Watch{checked, std::nullopt, true});
     if (wait)
-      return action_for(global, WaitStatus{checked, longest_wait, read_consistency, current, unix_now()});
+      return action_for(global,
+                        WaitStatus{checked, longest_wait, read_consistency, current, unix_now(), field});
     const auto single = [&](const auto& form) {
       return action_with_call(request_of(global, form), action_for(global, form));
     };
     if (clear) return single(ClearStatus{checked, index});
-    return set.empty() ? single(ReadStatus{checked, read_consistency, name})
-                       : single(read_write(checked, index));
+    if (!field.empty()) return action_for(global, ReadStatus{checked, read_consistency, name, field});
+    if (set.empty()) return single(ReadStatus{checked, read_consistency, name});
+    const auto write = read_write(checked, index);
+    return owner.empty() ? single(write) : action_for(global, write);
   }
 
  private:
   SetStatus read_write(const std::string& checked, std::optional<std::uint64_t> index) const {
     const auto exit_code =
         code.empty() ? std::nullopt : std::optional(read_number<std::int64_t>("--code", code, 0, 255));
+    if (!owner.empty() && !token.empty()) throw UsageError("--owner cannot be used with --token");
+    check_owner(owner);
     const auto shown = read_writing_token();
     const auto kept = read_ttl(ttl, "24h", lock::widest_limits(lock::Limits()).record_ttl_max);
     const auto text = read_content("--value", value);
-    return {checked, set, index, exit_code, text, shown, kept};
+    return {checked, set, index, exit_code, text, shown, kept, owner};
   }
 
   // Under `lockctl run` of the same name, the write is fenced with that hold's token.
@@ -309,6 +369,8 @@ struct StatusFlags {
     const int forms =
         (set.empty() ? 0 : 1) + (wait ? 1 : 0) + (watch ? 1 : 0) + (clear ? 1 : 0) + (held ? 1 : 0);
     if (forms > 1) throw UsageError("use only one of --set, --wait, --watch, --held and --clear");
+    if (!field.empty() && forms > 0 && !wait)
+      throw UsageError("--field cannot be used with --set, --watch, --held or --clear");
     const auto only_with = [](bool given, const char* flag, const char* with) {
       if (given) throw UsageError(std::string(flag) + " requires " + with);
     };
@@ -321,6 +383,7 @@ struct StatusFlags {
       only_with(!code.empty(), "--code", "--set");
       only_with(!value.empty(), "--value", "--set");
       only_with(!token.empty(), "--token", "--set");
+      only_with(!owner.empty(), "--owner", "--set");
       only_with(!ttl.empty(), "--ttl", "--set");
     }
     if (consistency.stale || !consistency.consistency.empty()) {

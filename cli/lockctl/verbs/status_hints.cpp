@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <vector>
 
+#include "cli/common/printable.hpp"
+#include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/verbs/suggested_command.hpp"
+#include "cli/lockctl/output/suggested_command.hpp"
+#include "cli/lockctl/run/endless_hold.hpp"
 
 namespace lockctl {
 namespace {
@@ -45,8 +48,10 @@ class Hints {
       hint("ending a hold of several locks frees all of them");
     std::vector<lock::Token> stoppable, releasable, unreleasable;
     for (const auto& holder : view_.holders) {
-      // The hold of a script looks like any other without an owner, and a release would not stop the script.
-      if (!holder.detached || holder.owner.empty()) stoppable.push_back(holder.token);
+      const bool is_endless = lock::is_endless(holder.left);
+      if (is_endless) explain_endless(holder);
+      // A hold with a lease and without an owner may be that of --while-pid.
+      if (!holder.detached || (holder.owner.empty() && !is_endless)) stoppable.push_back(holder.token);
       // `release` ends one entry of a hold, and only for the holder's account.
       if (holder.detached && holder.entries == 1) releasable.push_back(holder.token);
       if (holder.detached && (holder.entries > 1 || !holder.by.empty())) unreleasable.push_back(holder.token);
@@ -61,8 +66,18 @@ class Hints {
     for (const auto token : releasable) command("release", {token_flag(token)});
     if (!unreleasable.empty()) hint("if the job has ended and its hold is re-entered or another account's:");
     for (const auto token : unreleasable) break_now(token);
+    if (std::ranges::any_of(view_.holders, lock::is_endless, &lock::Holder::left)) hint(kHowToPrevent);
     if (view_.holder_count > view_.holders.size())
       hint("more holders exist; `lockctl status` shows them once these have ended");
+  }
+
+  void explain_endless(const lock::Holder& holder) {
+    const auto query = query_for_acquirer(view_.name, holder);
+    const auto entries = query ? read_before_change(global_, *query) : std::nullopt;
+    const auto acquirer = entries ? describe_acquirer(*entries) : "";
+    hint("the hold with token " + std::to_string(holder.token.value) + " has no expiry and is " +
+         format_rounded(holder.held_for) + " old" +
+         (acquirer.empty() ? "" : "; " + cli::printable(acquirer)));
   }
 
   bool is_once_running() const {

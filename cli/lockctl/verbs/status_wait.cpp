@@ -13,6 +13,7 @@
 #include "cli/lockctl/output/reader_watch.hpp"
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
+#include "cli/lockctl/verbs/status_field.hpp"
 #include "core/api/job_health.hpp"
 #include "core/base/duration.hpp"
 #include "core/schedule/periods.hpp"
@@ -28,9 +29,15 @@ namespace {
 
 constexpr lock::Millis kClockCheck = std::chrono::minutes(1);
 
-int print_outcome(const Global& global, const lock::NameView& view) {
-  print_status(global, view);
-  return view.record && view.record->state == "done" ? cli::kYes : cli::kNo;
+int print_result(const Global& global, const WaitStatus& wait, const lock::NameView& view,
+                 bool has_succeeded) {
+  if (wait.field.empty()) print_status(global, view);
+  const int printed = wait.field.empty() ? cli::kYes : print_field(view, wait.field);
+  return has_succeeded ? printed : cli::kNo;
+}
+
+int print_outcome(const Global& global, const WaitStatus& wait, const lock::NameView& view) {
+  return print_result(global, wait, view, view.record && view.record->state == "done");
 }
 
 // The wait continues for as long as the cluster replies. A silent cluster ends it after Global::timeout.
@@ -53,7 +60,7 @@ int await_outcome(const Global& global, const WaitStatus& wait) {
   for (const ReaderWatch reader; !result;) cluster.io().run_one();
   return conclude(global, request, cluster, result->outcome, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
-    return view ? print_outcome(global, *view) : unexpected(reply);
+    return view ? print_outcome(global, wait, *view) : unexpected(reply);
   });
 }
 
@@ -87,10 +94,8 @@ lock::PeriodSpan awaited_period(const WaitStatus& wait, const lock::Job& job) {
 std::optional<int> print_period_outcome(const Global& global, const WaitStatus& wait,
                                         const lock::NameView& view) {
   const auto [begins, ends] = awaited_period(wait, *view.job);
-  if (const auto has_succeeded = lock::has_period_succeeded(*view.job, begins, ends - 1, unix_now())) {
-    print_status(global, view);
-    return *has_succeeded ? cli::kYes : cli::kNo;
-  }
+  if (const auto has_succeeded = lock::has_period_succeeded(*view.job, begins, ends - 1, unix_now()))
+    return print_result(global, wait, view, *has_succeeded);
   const auto* run = view.job->running();
   if (unix_now() < ends || (run && run->period_begins >= begins && run->period_begins < ends))
     return std::nullopt;
@@ -104,7 +109,7 @@ std::optional<int> print_any_outcome(const Global& global, const WaitStatus& wai
                                      const lock::NameView& view) {
   if (view.job) return print_period_outcome(global, wait, view);
   if (!has_outcome(view) || has_outdated_outcome(wait, view)) return std::nullopt;
-  return print_outcome(global, view);
+  return print_outcome(global, wait, view);
 }
 
 // Waits for the outcome of a job's current period. For any other name it waits for an outcome other than the
@@ -161,7 +166,7 @@ int await_current_outcome(const Global& global, const WaitStatus& wait, const lo
   }
   return conclude(global, request, cluster, *end, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
-    return view ? print_outcome(global, *view) : unexpected(reply);
+    return view ? print_outcome(global, wait, *view) : unexpected(reply);
   });
 }
 

@@ -16,6 +16,7 @@ struct WaitStatus {
   lock::Consistency consistency;
   bool is_for_current_hold = false;  // An outcome from before the current hold or period does not count.
   std::int64_t called_at = 0;        // in milliseconds since 1970
+  std::string field = {};            // If it is set, only this field is printed.
 };
 
 // Returns the exit code.

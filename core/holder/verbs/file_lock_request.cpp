@@ -84,11 +84,7 @@ Task<base::Result<Acquired>> FileLockRequest::acquire(const std::string& name, c
       waited.signal = signal;
       co_return attempt;
     }
-    if (const auto left = time_left(); !retries || (left && *left <= *pause)) {
-      // This grant was too late to be used, which is no conflict.
-      if (is_not_in_time(waited)) waited.verdict = Verdict::not_reached;
-      co_return attempt;
-    }
+    if (const auto left = time_left(); !retries || (left && *left <= *pause)) co_return attempt;
     const auto* refused = reply_as<lock::Refused>(waited.outcome);
     if (!std::exchange(is_reported, true)) {
       process_.reports().on_notice((refused ? refused->text() : "the cluster is unavailable") +

@@ -51,8 +51,7 @@ std::vector<std::string> full_names_of(const Settings& settings, const LockOptio
 
 bool is_not_in_time(const Acquired& acquired) {
   const auto verdict = acquired.verdict;
-  return verdict == Verdict::blocked || verdict == Verdict::timed_out || verdict == Verdict::period_ended ||
-         verdict == Verdict::too_late;
+  return verdict == Verdict::blocked || verdict == Verdict::timed_out || verdict == Verdict::period_ended;
 }
 
 int exit_code_of(Process& process, const Acquired& waited, const LockOptions& options, bool runs_command) {
@@ -68,6 +67,8 @@ int exit_code_of(Process& process, const Acquired& waited, const LockOptions& op
       return kUnknownOutcome;
     case Verdict::not_reached:
     case Verdict::session_lost:
+    case Verdict::too_late:
+    case Verdict::rate_limited:
       return kFailed;
     case Verdict::deadlock:
       return kDeadlock;
@@ -78,7 +79,8 @@ int exit_code_of(Process& process, const Acquired& waited, const LockOptions& op
   }
   const auto* refused = reply_as<lock::Refused>(waited.outcome);
   if (refused == nullptr || waited.verdict == Verdict::not_held) return runs_command ? kFailed : kUsage;
-  return runs_command ? lock::class_of(*refused).run_exit_code : lock::class_of(*refused).exit_code;
+  const auto& its = lock::class_of(*refused);
+  return runs_command || its.exit_code == kNotInTime ? its.run_exit_code : its.exit_code;
 }
 
 // Closing the session would confirm a grant that this process does not know of.

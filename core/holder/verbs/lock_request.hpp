@@ -16,7 +16,7 @@ LockOptions held_of(const Settings& settings, const LockOptions& requested, cons
 std::vector<std::string> full_names_of(const Settings& settings, const LockOptions& held,
                                        const lock::Granted& granted);
 
-// Returns true if the cluster has replied, but the lock was not free in time.
+// Returns true if a server has said that the lock is busy. No other result has the exit code of -E.
 bool is_not_in_time(const Acquired& acquired);
 // A subcommand that `runs_command` leaves the low codes to its command.
 int exit_code_of(Process& process, const Acquired& waited, const LockOptions& options, bool runs_command);

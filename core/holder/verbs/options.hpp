@@ -11,6 +11,7 @@
 #include "core/client/types.hpp"
 #include "core/holder/guard_schedule.hpp"
 #include "core/holder/interventions.hpp"
+#include "core/holder/release.hpp"
 #include "core/schedule/schedule.hpp"
 
 namespace holder {
@@ -103,11 +104,12 @@ struct Once : LockedCommand {
 
 // `acquire`.
 struct DetachedAcquire {
-  // How the lease is renewed while the caller works, and what follows: it runs out, or the hold is released.
-  enum class Renewal : std::uint8_t { none, plain, while_pid };
   LockOptions lock;
-  Renewal renewal = Renewal::none;
+  bool is_renewed = false;         // The hold lasts as long as the process of --while-pid works.
   std::optional<bool> kills = {};  // the caller if the lock is lost. By default, only a script is stopped.
+
+  // Returns true if the caller has given the hold neither a lease nor an owner.
+  bool is_plain() const { return lock.ttl == lock::kNoExpiry && lock.request.terms.owner.size() == 0; }
 };
 
 enum class FileLockMode : std::uint8_t { none, shared, exclusive };
@@ -129,14 +131,14 @@ struct FlockArguments {
   bool kills = true;
 };
 
-// `release` of one name, and `status` without a wait.
+// `status` without a wait.
 struct SingleRequest {
   client::Question question;
   lock::Consistency consistency = lock::Consistency::linearizable;
-  bool releases_entry = false;  // The question is the GetEntries of an owner, whose entry is then released.
 };
 
 // A call of lockctl that the simulator can make too.
-using Call = base::Variant<LockedCommand, Elect, Once, DetachedAcquire, FlockArguments, SingleRequest>;
+using Call =
+    base::Variant<LockedCommand, Elect, Once, DetachedAcquire, FlockArguments, ReleaseOptions, SingleRequest>;
 
 }  // namespace holder

@@ -1,7 +1,6 @@
 #include "core/holder/verbs/run_key.hpp"
 
 #include "core/holder/key_lock.hpp"
-#include "core/holder/verbs/single_request.hpp"
 
 namespace holder {
 namespace {
@@ -44,7 +43,7 @@ Task<std::optional<int>> acquire_key(Process& process, KeyLock& key, const LockO
       break;
   }
   if (has_reply(result.outcome)) co_await process.dismiss();
-  const int code = has_reply(result.outcome) ? kFailed : failure_code_of(result.outcome).value_or(kFailed);
+  const int code = base::holds_alternative<client::Unknown>(result.outcome) ? kUnknownOutcome : kFailed;
   process.reports().on_request_failed(result.outcome, code);
   co_return code;
 }

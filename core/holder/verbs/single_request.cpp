@@ -10,7 +10,8 @@ std::optional<int> failure_code_of(const client::Outcome& outcome) {
   if (base::holds_alternative<client::Unknown>(outcome)) return kUnknownOutcome;
   if (const auto* late = base::get_if<client::TimedOut>(&outcome))
     return late->why ? lock::class_of(*late->why).exit_code : int{kNotInTime};
-  if (const auto* refused = reply_as<lock::Refused>(outcome)) return lock::class_of(*refused).exit_code;
+  if (const auto* refused = reply_as<lock::Refused>(outcome))
+    return refused->code == lock::Code::inner_entry_has_ended ? int{kNo} : lock::class_of(*refused).exit_code;
   if (reply_as<lock::SessionExpired>(outcome)) return kFailed;
   return std::nullopt;
 }

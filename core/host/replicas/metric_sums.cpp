@@ -22,7 +22,8 @@ void add_up(MetricRows& sums, const MetricRows& other) {
     if (sum == sums.end() || is_first_group_only(row.name)) continue;
     // A limit applies to each group separately, so the fullest group is shown.
     const bool has_limit = std::ranges::count(other, row.name + "_limit", &lock::Metric::name) != 0;
-    sum->value = has_limit ? std::max(sum->value, row.value) : sum->value + row.value;
+    const bool is_maximum = has_limit || row.name.ends_with("_age_seconds");
+    sum->value = is_maximum ? std::max(sum->value, row.value) : sum->value + row.value;
     sum->buckets.resize(std::max(sum->buckets.size(), row.buckets.size()));
     for (std::size_t i = 0; i < row.buckets.size(); ++i) sum->buckets[i] += row.buckets[i];
   }

@@ -59,6 +59,7 @@ lock::Applied Context::apply(const raft::Entry& entry, const lock::CommandRefs& 
   ++counters_.entries_applied;
   counters_.commands_applied += commands.size();
   auto result = machine_.apply_in_place(entry.stamp, commands);
+  wanted_holds_.note(machine_, result);
   for (const auto held : result.hold_times) {
     if (raft_.is_leader() && entry.at.term == raft_.term())
       counters_.hold_ms.add(static_cast<std::uint64_t>(std::max(held, lock::Millis(0)).count()));

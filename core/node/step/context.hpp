@@ -10,6 +10,7 @@
 #include "core/base/histogram.hpp"
 #include "core/node/step/reply_budget.hpp"
 #include "core/node/step/types.hpp"
+#include "core/node/step/wanted_holds.hpp"
 #include "core/state/machine.hpp"
 
 namespace node {
@@ -53,6 +54,7 @@ class Context {
   raft::Index applied() const { return applied_; }
   Counters& counters() { return counters_; }
   const Counters& counters() const { return counters_; }
+  const WantedHolds& wanted_holds() const { return wanted_holds_; }
   // Returns true if this server leads and has applied everything that any leader has committed.
   bool is_current() const { return raft_.commit_is_current() && applied_ >= raft_.commit(); }
   // Returns true if this server leads, has committed an entry of its term, and is not changing the members.
@@ -111,6 +113,7 @@ class Context {
   base::LogTime last_stamp_;
   Instant last_stamp_seen_;
   Counters counters_;
+  WantedHolds wanted_holds_;
   ListFindings list_findings_;
   Effects effects_;
   ReplyBudget reply_budget_{config_.tuning.reply_bytes_per_step};

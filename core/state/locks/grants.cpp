@@ -131,7 +131,9 @@ std::optional<Refused> refuse_lease(const Header& head, Millis requested) {
 
 Millis allowed_lease(const Header& head, Millis requested) {
   const Millis limit = head.limits.ttl_max;
-  return requested == kNoExpiry && limit != Limits().ttl_max ? limit : requested;
+  const Millis usual = Limits().ttl_max;
+  const bool is_limited = head.rules().ignores_raised_ttl_max ? limit < usual : limit != usual;
+  return requested == kNoExpiry && is_limited ? limit : requested;
 }
 
 HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waited) {

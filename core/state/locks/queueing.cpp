@@ -258,6 +258,7 @@ std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Wait
     if (options.once != nullptr) begin_record(ctx, caller, *options.once);
     return grant(ctx, caller, std::move(request), false);
   }
+  if (!is_free) append_endless_holds(ctx.state, request, ctx.out.wanted_holds);
   if (is_free || options.wait) return enter_queues(ctx, caller, std::move(request), options, is_free);
   if (is_next && !ctx.head.rules().reports_grace_as_holder) return in_grace_period(ctx.head);
   const Obstacle obstacle = obstacle_of(ctx.state, request, ctx.head.stamp);

@@ -32,7 +32,8 @@ struct Applied {
   std::vector<GroupId> written_to = {};  // The groups whose outboxes have new messages.
   // The replies to the moves that have ended, by their ids, and to kRemovalOfGroups.
   std::map<std::uint64_t, Reply> finished = {};
-  std::vector<Millis> hold_times = {};  // of the holds that have ended
+  std::vector<Millis> hold_times = {};   // of the holds that have ended
+  std::vector<Token> wanted_holds = {};  // These have no expiry, and have kept a request from its grant.
   bool operator==(const Applied&) const = default;
 };
 

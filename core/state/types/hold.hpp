@@ -95,6 +95,11 @@ struct Hold {
 
   bool is_run() const { return once || is_run_without_record; }
   bool is_detached() const { return std::ranges::any_of(entries, &HoldEntry::detached); }
+  // Returns true if only a release or a break ends the hold.
+  bool is_endless() const {
+    return !max_end &&
+           std::ranges::any_of(entries, [](const HoldEntry& one) { return one.is_endless && !one.max_end; });
+  }
   // Returns the end of a detached entry's lease, as a reply at `now` states it.
   LogTime lease_end(const HoldEntry& entry, LogTime now) const {
     return entry.is_endless ? now + kNoExpiry : *detached_end;

@@ -201,6 +201,11 @@ struct Rules {
   bool checks_all_broken_names = level >= base::kLevelSixth;
   // A pause keeps the account that has requested it.
   bool keeps_pause_accounts = level >= base::kLevelSixth;
+
+  // Level 7.
+
+  // Only a `ttl_max` below its default limits a request without expiry. Before, any other value did.
+  bool ignores_raised_ttl_max = level >= base::kLevelSeventh;
 };
 
 inline const Rules& Rules::at(base::Level level) {

@@ -28,6 +28,15 @@ std::optional<Obstacle> obstacle_at(const State& state, const Wanted& wanted, Wa
 
 }  // namespace
 
+void append_endless_holds(const State& state, const Waiting& request, std::vector<Token>& tokens) {
+  for (const Wanted& wanted : request.locks) {
+    const LockState* lock = state.locks.find(wanted.name);
+    if (lock == nullptr || lock->holders.empty()) continue;
+    const Token oldest = lock->holders.begin()->token;
+    if (state.locks.holds().at(oldest).is_endless()) tokens.push_back(oldest);
+  }
+}
+
 Obstacle obstacle_of(const State& state, const Waiting& request, LogTime now) {
   std::optional<Obstacle> found;
   for (const Wanted& wanted : request.locks) {

@@ -125,6 +125,20 @@ function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
   return causes.map((cause) => notice("bad", h("b", {}, "Blocked. "), cause));
 }
 
+/**
+ * Explains the oldest hold without expiry, which a killed script may have left behind.
+ * @param {Name} lock
+ */
+function endlessNotice({name, holders}) {
+  const holder = holders.find(({left_ms}) => left_ms === null);
+  return holder && notice("warn", h("b", {}, "No expiry. "),
+    `The hold with token ${holder.token} is ${duration(holder.held_for_ms)} old, and lasts until it is released ` +
+      "or broken. With lockctl acquire --while-pid $$, a lock is freed when its script ends. " +
+      "If the work under this hold has ended, free the lock:",
+    holder.entries === 1 && !holder.account ? command("release", name, `--token=${holder.token}`) :
+      breakCommand(name, holder.token, "--now"));
+}
+
 /** @param {string[]} names */
 function otherLocks(names) {
   return names.length > 0 && aside(["with ", names.map((name, i) => [i > 0 && ", ", link("locks", name)])]);
@@ -176,7 +190,7 @@ function poolQueueCard({pool_line = [], pool_waiters = 0}) {
 function queueCard({name, line = [], waiters, holders}) {
   if (!waiters) return false;
   return card("Wait queue", waiterTable(line, waiters),
-    holders.length === 1 && h("div.advice", {}, "If the holder is stuck, this command ends its hold:",
+    holders.length === 1 && holders[0].left_ms !== null && h("div.advice", {}, "If the holder is stuck, this command ends its hold:",
       breakCommand(name, holders[0].token)));
 }
 
@@ -198,7 +212,7 @@ function lockPage({name}) {
       const [lock, history] = await Promise.all([readName(name), historyCard(name)]);
       const drained = lock.member?.drained;
       return [h("p.summary", {}, lockBadge(lock), roleLinks(lock), lock.member && labelTags(lock.member)),
-        blockNotices(lock), drained && notice("warn", h("b", {}, "Drained: "), drained),
+        blockNotices(lock), endlessNotice(lock), drained && notice("warn", h("b", {}, "Drained: "), drained),
         holdersCard(lock), queueCard(lock), poolQueueCard(lock), recordCard("Status record", lock.record),
         history];
     },

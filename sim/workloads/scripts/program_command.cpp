@@ -93,7 +93,7 @@ class ScriptProcess : public Program {
   ScriptTally::Id id_ = 0;
   std::unique_ptr<ScriptShell> shell_;
   std::map<std::string, lock::Token> tokens_;
-  std::vector<lock::Token> renewed_;  // Their leases may run out after the script, which is no loss.
+  std::vector<lock::Token> renewed_;  // Their releases may fail after the script, which is no loss.
   const ScriptCall* trap_ = nullptr;
 };
 

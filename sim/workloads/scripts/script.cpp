@@ -40,7 +40,7 @@ std::vector<std::string> ScriptCall::names() const {
 
 const holder::DetachedAcquire* ScriptCall::renewed_acquire() const {
   const auto* acquire = base::get_if<holder::DetachedAcquire>(&call);
-  return acquire != nullptr && acquire->renewal != holder::DetachedAcquire::Renewal::none ? acquire : nullptr;
+  return acquire != nullptr && acquire->is_renewed ? acquire : nullptr;
 }
 
 bool ScriptCall::stops_work_at_loss() const {
@@ -50,11 +50,7 @@ bool ScriptCall::stops_work_at_loss() const {
 }
 
 std::optional<std::string> ScriptCall::released_name() const {
-  const auto* single = base::get_if<holder::SingleRequest>(&call);
-  if (single == nullptr) return std::nullopt;
-  if (single->releases_entry)
-    return base::get<lock::GetEntries>(base::get<lock::Query>(single->question)).name;
-  const auto* release = base::get_if<lock::Release>(base::get_if<lock::Operation>(&single->question));
+  const auto* release = base::get_if<holder::ReleaseOptions>(&call);
   return release != nullptr ? std::optional(release->name) : std::nullopt;
 }
 

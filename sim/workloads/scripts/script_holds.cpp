@@ -1,6 +1,7 @@
 #include "sim/workloads/scripts/script_holds.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -17,7 +18,9 @@ struct ScriptHolds::Hold {
   ScriptHolds* script;                               // until it exits
   Agent* renewer = nullptr;                          // while it runs
   std::shared_ptr<SimulatedCommand> processes = {};  // the script, as the renewer's watchdog sees it
+  bool is_plain = false;
   bool is_dismissed = false;
+  bool is_released = false;
 
   bool has(const std::string& name) const { return std::ranges::count(names, name) > 0; }
   bool has_stopped_script() const {
@@ -53,7 +56,6 @@ class ScriptHolds::Renewer : public Program, private UserCommand {
     CHECK(opened.ok());
     RenewalOptions options;
     options.kills = acquire_.kills.value_or(true);
-    options.is_plain = acquire_.renewal == holder::DetachedAcquire::Renewal::plain;
     options.is_dismissed = [this] { return hold_->is_dismissed; };
     options.on_command_end = [this] {
       if (hold_->script != nullptr && hold_->has_stopped_script()) hold_->script->on_stop_();
@@ -79,6 +81,7 @@ Task ScriptHolds::add(const ScriptCall& call, const holder::Grant& grant,
   const auto held = holder::held_of(call.settings, call.lock().value(), grant.granted);
   const auto hold = holds_.emplace_back(std::make_shared<Hold>(
       Hold{held, grant, holder::full_names_of(call.settings, held, grant.granted), this}));
+  hold->is_plain = base::get<holder::DetachedAcquire>(call.call).is_plain();
   const auto* acquire = call.renewed_acquire();
   if (acquire == nullptr) co_return;
   script_.spawn(std::make_unique<Renewer>(hold, *acquire, config));
@@ -87,10 +90,12 @@ Task ScriptHolds::add(const ScriptCall& call, const holder::Grant& grant,
   co_await script_.until(started);
 }
 
-lock::Token ScriptHolds::token_of(const std::string& name) const {
-  const auto hold =
-      std::find_if(holds_.rbegin(), holds_.rend(), [&](const auto& one) { return one->has(name); });
-  return hold == holds_.rend() ? lock::Token() : (*hold)->grant.granted.token;
+std::vector<lock::Token> ScriptHolds::tokens_of(const std::string& name) const {
+  std::vector<lock::Token> tokens;
+  for (const auto& hold : holds_ | std::views::reverse) {
+    if (hold->has(name) && !hold->is_released) tokens.push_back(hold->grant.granted.token);
+  }
+  return tokens;
 }
 
 std::vector<lock::Token> ScriptHolds::tokens_beside(const holder::Settings& settings,
@@ -100,8 +105,9 @@ std::vector<lock::Token> ScriptHolds::tokens_beside(const holder::Settings& sett
   std::vector<lock::Token> tokens;
   for (const auto& hold : holds_) {
     const auto is_held = [&](const lock::Wanted& one) { return hold->has(settings.full_name(one.name)); };
-    if (hold->renewer == nullptr || hold->is_dismissed || std::ranges::any_of(requested.locks, is_held))
-      continue;
+    const bool is_shown =
+        hold->is_plain ? !hold->is_released : hold->renewer != nullptr && !hold->is_dismissed;
+    if (!is_shown || std::ranges::any_of(requested.locks, is_held)) continue;
     if (tokens.size() < kTokensMax) tokens.push_back(hold->grant.granted.token);
   }
   return tokens;
@@ -113,6 +119,10 @@ void ScriptHolds::dismiss(lock::Token token) {
     hold->is_dismissed = true;
     hold->renewer->wake();
   }
+}
+
+void ScriptHolds::on_released(lock::Token token) {
+  for (const auto& hold : holds_) hold->is_released = hold->is_released || hold->grant.granted.token == token;
 }
 
 std::optional<ScriptShell::Stop> ScriptHolds::stop() const {

@@ -15,18 +15,24 @@ namespace sim {
 class ScriptHolds {
  public:
   // `on_stop` is called when a renewer has stopped the script.
-  ScriptHolds(Agent& script, std::function<void()> on_stop) : script_(script), on_stop_(std::move(on_stop)) {}
+  ScriptHolds(Agent& script, std::function<void()> on_stop)
+      : script_(script),
+        on_stop_(std::move(on_stop)),
+        origin_(std::to_string(script.world_now().count()) + " " + script.name()) {}
 
+  // Identifies the script in the entries that it acquires.
+  const std::string& origin() const { return origin_; }
   // Returns when the renewer runs, if the call has one.
   Task add(const ScriptCall& call, const holder::Grant& grant, const SimulatedProcess::Config& config);
-  // Returns the token of the latest hold of this name, or 0.
-  lock::Token token_of(const std::string& name) const;
-  // Returns the renewed holds that a request for these locks shows, so that the servers can detect a
+  // Returns the holds of this name that the script has not released, the latest first.
+  std::vector<lock::Token> tokens_of(const std::string& name) const;
+  // Returns the holds that a request for these locks shows, so that the servers can detect a
   // deadlock.
   std::vector<lock::Token> tokens_beside(const holder::Settings& settings,
                                          const holder::LockOptions& requested) const;
   // The script is about to release this hold.
   void dismiss(lock::Token token);
+  void on_released(lock::Token token);
   std::optional<ScriptShell::Stop> stop() const;
   // Returns a function that outlives this object, and reports when the latest hold has stopped the script.
   std::function<std::optional<Time>()> stop_time_of_latest() const;
@@ -39,6 +45,7 @@ class ScriptHolds {
 
   Agent& script_;
   std::function<void()> on_stop_;
+  std::string origin_;
   std::vector<std::shared_ptr<Hold>> holds_;  // in the order of their grants
 };
 

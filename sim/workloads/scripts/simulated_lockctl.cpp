@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/holder/release.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"
 #include "core/holder/verbs/lock_request.hpp"
 #include "core/holder/verbs/run.hpp"
@@ -53,7 +54,7 @@ SimulatedProcess::Config config_of(const ScriptShell::Request& request) {
   return {request.call.settings, calendar.start, calendar.find_zone};
 }
 
-class SimulatedCall {
+class SimulatedCall : private holder::Shell {
  public:
   SimulatedCall(Agent& agent, const ScriptShell::Request& request, CallObserver& observer, ScriptHolds& holds)
       : request_(request),
@@ -81,6 +82,8 @@ class SimulatedCall {
       result = co_await acquire_for_script(detached->lock);
     } else if (const auto* file = base::get_if<holder::FlockArguments>(&call)) {
       result.code = co_await lock_file(*file);
+    } else if (const auto* release = base::get_if<holder::ReleaseOptions>(&call)) {
+      result.code = co_await release_hold(*release);
     } else {
       result.code = co_await send(base::get<holder::SingleRequest>(call));
     }
@@ -98,7 +101,8 @@ class SimulatedCall {
     co_return co_await scheduled.run_periods();
   }
 
-  base::Task<ScriptShell::Result> acquire_for_script(const holder::LockOptions& options) {
+  base::Task<ScriptShell::Result> acquire_for_script(holder::LockOptions options) {
+    options.request.terms.origin = base::Bytes(holds_.origin());
     const auto doing = holder::description_of_acquire(options);
     const auto attempt = co_await holder::acquire_detached(process_, settings_, options, doing);
     const auto& waited = attempt.value();
@@ -134,51 +138,57 @@ class SimulatedCall {
     co_return holder::FileLockRequest::exit_code_after(processes->code(), was_stopped);
   }
 
-  base::Task<int> send(const holder::SingleRequest& single) {
-    auto question = single.question;
-    auto* operation = base::get_if<lock::Operation>(&question);
-    auto* release = base::get_if<lock::Release>(operation);
-    if (!request_.call.token_variable.empty()) {
-      if (!request_.token) co_return holder::kUsage;
-      if (release != nullptr) release->token = request_.token;
-      if (auto* write = base::get_if<lock::SetStatus>(operation)) write->token = request_.token;
-    }
-    holder::Connection connection(process_);
+  Task open_for_request(holder::Connection& connection) {
     const holder::Process::Purpose purpose{holder::kSessionTtl, ""};
     const auto opened = co_await connection.open(purpose);
     CHECK(opened.ok());
-    auto sending = release != nullptr ? release_own(*release)
-                                      : process_.ask(question, settings_.timeout, single.consistency);
-    auto outcome = co_await sending;
-    if (const auto* found = holder::reply_as<lock::EntryList>(outcome); found && single.releases_entry) {
-      question = lock::Operation(lock::release_of_owner(request_.call.released_name().value(), *found));
-      outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
-    }
+  }
+
+  base::Task<int> conclude(const client::Outcome& outcome) {
     if (holder::has_reply(outcome)) co_await process_.dismiss();
     const auto failure = holder::failure_code_of(outcome);
     co_return failure ? *failure : holder::answer_code_of(base::get<lock::Reply>(outcome));
   }
 
-  // lockctl first finds the script's entry, so a release that gets no reply to that leaves the renewer
-  // running.
-  base::Task<client::Outcome> release_own(lock::Release release) {
-    const bool is_token_given = bool(release.token);
-    if (!is_token_given) release.token = holds_.token_of(release.name);
-    const client::Question search = release.token ? lock::Query(lock::GetEntries{release.name, release.token})
-                                                  : lock::Query(lock::GetStatus{release.name});
-    const auto found = co_await process_.ask(search, settings_.timeout);
-    if (holder::failure_code_of(found)) co_return found;
-    if (const auto* list = holder::reply_as<lock::EntryList>(found)) {
-      const auto entry = std::ranges::find_if(list->entries, &lock::ListedEntry::is_detached);
-      if (entry != list->entries.end()) {
-        release.entry = lock::DetachedEntry{entry->session, entry->acquire};
-        release.record = lock::EndedEntry{entry->origin, lock::EntryEnd::released};
-      }
+  bool lacks_token() const { return !request_.call.token_variable.empty() && !request_.token; }
+
+  base::Task<int> send(const holder::SingleRequest& single) {
+    if (lacks_token()) co_return holder::kUsage;
+    auto question = single.question;
+    if (auto* write = base::get_if<lock::SetStatus>(base::get_if<lock::Operation>(&question))) {
+      const auto own = holds_.tokens_of(write->name);
+      if (request_.token) write->token = request_.token;
+      if (!write->token && !own.empty()) write->token = own.front();
     }
-    if (!release.entry && !is_token_given) co_return lock::Reply(lock::NotHeld{});
-    if (release.entry) holds_.dismiss(release.token);
-    const client::Question question = lock::Operation(release);
-    co_return co_await process_.ask(question, settings_.timeout);
+    holder::Connection connection(process_);
+    co_await open_for_request(connection);
+    const auto outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
+    co_return co_await conclude(outcome);
+  }
+
+  base::Task<int> release_hold(holder::ReleaseOptions options) {
+    if (lacks_token()) co_return holder::kUsage;
+    if (request_.token) options.token = request_.token;
+    holder::Connection connection(process_);
+    co_await open_for_request(connection);
+    const auto result = co_await holder::release(*this, options);
+    if (holder::reply_as<lock::Released>(result.outcome)) holds_.on_released(result.token);
+    co_return co_await conclude(result.outcome);
+  }
+
+  base::Task<client::Outcome> ask(const client::Question& question) override {
+    return process_.ask(question, settings_.timeout);
+  }
+  // A line is one shell, without subshells or jobs.
+  holder::Kinship kinship_of(const std::string& origin) const override {
+    return origin == holds_.origin() ? holder::Kinship{holder::Kinship::kCallingShell} : holder::Kinship{};
+  }
+  std::vector<lock::Token> known_holds(const std::string& name) const override {
+    return holds_.tokens_of(name);
+  }
+  bool dismiss_renewer(const holder::NamedEntry& entry) override {
+    holds_.dismiss(entry.token);
+    return true;
   }
 
   const ScriptShell::Request& request_;

@@ -142,7 +142,7 @@ TEST_F(CommandCost, AScriptIsNotScannedUntilItHasExited) {
   auto script =
       start("mkfifo $F.pipe; echo $$ >$F.ready; read <$F.pipe; sleep 60 >&- 2>&- & echo $! >$F.job");
   written_pid("ready");
-  auto watched = lockctl::WatchedScript::open(script.pid(), /*has_work=*/true).value();
+  auto watched = lockctl::WatchedScript::open(script.pid()).value();
   watched.mark();
   const auto before = reads_of_this_thread();
   for (int scan = 0; scan < 100; ++scan) watched.scan();

@@ -173,12 +173,12 @@ TEST(HoldOwners, AHoldThatIsTakenForAJobBelongsToThatJob) {
 }
 
 bool finds_hold_of(const OwnerChain& chain) {
-  const AnnouncedHold hold{1, lock::Token(1)};
-  const auto sockets = announce_hold(HoldKind::while_pid, chain, hold);
+  const AnnouncedHold hold{base::ClusterId(1), lock::Token(1)};
+  const auto sockets = announce_hold(chain, hold);
   EXPECT_EQ(sockets.size(), chain.size());
-  const auto found = announced_holds(HoldKind::while_pid);
+  const auto found = announced_holds();
   for (const int socket : sockets) ::close(socket);
-  return std::ranges::count(found, hold.scope, &AnnouncedHold::scope) > 0;
+  return std::ranges::count(found, hold.cluster, &AnnouncedHold::cluster) > 0;
 }
 
 TEST(HoldOwners, AProcessThatReusesAPidIsNeitherOwnerNorPredecessor) {

@@ -1,4 +1,4 @@
-// Tests `acquire` and `release` without options, as docs/scripts.md describes them.
+// Tests the lifetime of a hold of `acquire`, and its `release`, as docs/scripts.md describes them.
 #include <csignal>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,6 @@ namespace {
 
 using testing::HasSubstr;
 
-// The renewer is that of a lease of 60 s, so these tests look at its socket instead of waiting for renewals.
 class PlainAcquire : public ScriptFixture {
  protected:
   PlainAcquire() {
@@ -30,6 +29,7 @@ class PlainAcquire : public ScriptFixture {
       return line.find("@lockctl-renews/") != std::string::npos && line.ends_with("/" + std::to_string(pid));
     });
   }
+  bool has_no_expiry() const { return is_held() && status()["holder"]["left_ms"].is_null(); }
   void release_holder() const {
     ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
   }
@@ -38,7 +38,7 @@ class PlainAcquire : public ScriptFixture {
   const std::vector<std::string> bashes_{"env --default-signal=INT bash", "env --ignore-signal=INT bash"};
 };
 
-TEST_F(PlainAcquire, TheFirstScriptWorksInEveryShell) {
+TEST_F(PlainAcquire, AScriptReleasesItsLockInEveryShell) {
   for (const std::string shell : {"bash", "dash", "zsh"}) {
     if (!world::installed_or_skip(shell)) continue;
     for (const std::string acquire :
@@ -48,7 +48,8 @@ TEST_F(PlainAcquire, TheFirstScriptWorksInEveryShell) {
       auto script = start_in(shell, acquire + " || exit; trap '$L release $N' EXIT; " +
                                         "$L check $N >/dev/null && sh -c '$L renew $N; exit' && sh $F.job");
       written_pid("work");
-      EXPECT_TRUE(is_renewed_for(script.pid()));
+      EXPECT_TRUE(has_no_expiry());
+      EXPECT_FALSE(is_renewed_for(script.pid()));
       create("finish");
       const auto end = script.wait();
       EXPECT_EQ(end.code, 0);
@@ -59,17 +60,85 @@ TEST_F(PlainAcquire, TheFirstScriptWorksInEveryShell) {
   }
 }
 
-TEST_F(PlainAcquire, TheLeaseRunsOutAfterTheWorkSoThatALaterStepCanRelease) {
-  auto script = start_in("bash", "$L acquire $N >/dev/null; sh $F.job &");
-  const pid_t pid = script.pid();
-  EXPECT_EQ(script.wait().code, 0);
-  EXPECT_TRUE(world::eventually([&] {
-    return status()["holder"].value("kept_for", nlohmann::json()).dump().find("(sh)") != std::string::npos;
-  }));
-  EXPECT_TRUE(is_renewed_for(pid));
+TEST_F(PlainAcquire, AForgottenLockIsExplainedToWaitersAndInTheStatus) {
+  auto script = start_in("bash", "$L acquire $N >/dev/null; sh $F.job");
+  written_pid("work");
+  const auto pid = std::to_string(script.pid());
+  const auto remedy = "release " + name_ + " --token=" + status()["holder"]["token"].dump();
+  const auto explains = [&](const std::string& process) {
+    return testing::AllOf(HasSubstr("has no expiry and is "), HasSubstr(process), HasSubstr(remedy),
+                          HasSubstr("--while-pid"));
+  };
+  EXPECT_THAT(world::ctl({"run", "-n", name_, "--", "true"}).err,
+              explains(pid + " (bash), is still running"));
   create("finish");
-  EXPECT_TRUE(world::eventually([&] { return !is_renewed_for(pid); }));
+  EXPECT_EQ(script.wait().code, 0);
+  const auto has_exited = explains(pid + ", has exited, but its work may continue");
+  EXPECT_THAT(world::ctl({"status", name_}).out, has_exited);
+  auto waiter = start("$L run $N -- true");
+  EXPECT_TRUE(world::eventually([&] { return testing::Value(waiter.err(), has_exited); })) << waiter.err();
+  EXPECT_THAT(world::ctl({"ls", "--older-than", "1s", name_}).out, HasSubstr(name_));
+  EXPECT_EQ(world::ctl({"ls", "--older-than", "1h", name_}).out, "");
   release_holder();
+  EXPECT_EQ(waiter.wait().code, 0);
+}
+
+TEST_F(PlainAcquire, AReleaseThatReachesNoServerPrintsTheCommandThatFreesTheLock) {
+  const auto end =
+      start_in("bash", "$L acquire $N; LOCKD_ENDPOINTS=unix:$F.none $L -q --timeout 200ms release $N").wait();
+  EXPECT_EQ(end.code, 124);
+  EXPECT_THAT(end.err, HasSubstr("may stay held"));
+  EXPECT_THAT(end.err, HasSubstr("release " + name_ + " --token=" + std::to_string(std::stoull(end.out))));
+}
+
+TEST_F(PlainAcquire, ATokenWithoutItsFlagIsAnsweredWithTheRightForm) {
+  EXPECT_THAT(world::ctl({"release", name_, "41"}).err, HasSubstr("lockctl release NAME --token 41"));
+}
+
+TEST_F(PlainAcquire, AFormerHolderCannotWriteTheStatus) {
+  for (const std::string options : {"", "-t 1h", "--while-pid $$ --on-lost warn"}) {
+    SCOPED_TRACE(options);
+    const auto end = start_in("bash", "$L acquire " + options + R"sh( $N >/dev/null
+      $L status $N --set running >/dev/null
+      $L -q break $N --token $($L status $N --field token) --reason test --now; $L status $N --field state
+      sh -c '$L -q status $N --set done; exit'; echo $?; $L status $N --field state
+      $L acquire $N >/dev/null; $L release $N; $L status $N --set done >/dev/null; echo $?)sh")
+                         .wait();
+    EXPECT_EQ(end.out, "lost\n1\nlost\n0\n");
+  }
+}
+
+TEST_F(PlainAcquire, AScriptWritesTheStatusAfterTheJobForWhichItHeldTheLock) {
+  const auto end = start_in("bash", R"sh(await go & $L acquire --while-pid $! $N >/dev/null; touch $F.go; wait
+      until $L -q status $N --set done >/dev/null; do sleep 0.02; done; $L status $N --field state)sh")
+                       .wait();
+  EXPECT_EQ(end.out, "done\n");
+}
+
+TEST_F(PlainAcquire, AnotherStepWritesTheStatusAsTheOwner) {
+  const std::vector<std::string> write{"status", name_, "--set", "done", "--owner", "job"};
+  EXPECT_EQ(world::ctl(write).code, 1);
+  ASSERT_EQ(start_in("bash", "$L acquire --owner job $N").wait().code, 0);
+  EXPECT_EQ(world::ctl(write).code, 0);
+  EXPECT_EQ(status()["record"]["token"], status()["holder"]["token"]);
+}
+
+TEST_F(PlainAcquire, AScriptReadsOneFieldAndLearnsWhetherItRanAJob) {
+  const auto end = start_in("bash", R"sh($L status $N --field value; echo $?
+      for i in 1 2; do $L -q once --not-run-code 10 $N -- echo url >/dev/null; echo $?; done
+      $L status $N --wait --field value; $L status $N --field holder; echo $?
+      $L status $N --field colour 2>/dev/null; echo $?)sh")
+                       .wait();
+  EXPECT_EQ(end.out, "1\n0\n10\nurl\n1\n2\n");
+}
+
+TEST_F(PlainAcquire, AReleaseFromOutsideStopsAWatchedScriptFirst) {
+  auto script = start_in("bash", "$L acquire --while-pid $$ -t 9s $N >/dev/null; sh $F.job");
+  const pid_t work = written_pid("work");
+  release_holder();
+  auto next =
+      start("$L run -w 30s $N -- sh -c '! grep -qs State:.[RS] /proc/$0/status' " + std::to_string(work));
+  EXPECT_EQ(next.wait().code, 0);
 }
 
 TEST_F(PlainAcquire, AStatedLeaseIsNotRenewedButNeedsNoToken) {
@@ -82,25 +151,24 @@ TEST_F(PlainAcquire, AStatedLeaseIsNotRenewedButNeedsNoToken) {
 }
 
 // The maximum hold time brings the loss forward.
-TEST_F(PlainAcquire, OnlyAScriptIsStoppedAtALoss) {
-  const std::string acquire = "$L acquire --max-hold 2s $N >/dev/null; ";
-  EXPECT_EQ(start_in("bash", acquire + "sh $F.job").wait().code, 1000 + SIGTERM);
-  const pid_t work = written_pid("work");
-  EXPECT_TRUE(world::eventually([&] { return !is_held() || world::dead(work); }));
-  EXPECT_TRUE(world::dead(work));
-  create("typed", acquire + "sh $F.job\nexit 7\n");
-  create("mk", "all:\n\t@$(L) acquire --max-hold 2s $(N)\n\t@sh $(F).job\n");
-  for (const std::string caller :
-       {"bash --norc -i <$F.typed", "script -qec 'dash -i' /dev/null <$F.typed", "make -f $F.mk"}) {
+TEST_F(PlainAcquire, AnInteractiveShellIsOnlyWarnedAtALoss) {
+  create("typed", "$L acquire --while-pid $$ --max-hold 2s $N >/dev/null; sh $F.job\nexit 7\n");
+  for (const std::string caller : {"bash --norc -i <$F.typed", "script -qec 'dash -i' /dev/null <$F.typed"}) {
     SCOPED_TRACE(caller);
     ASSERT_TRUE(becomes_free());
     std::remove((file_ + ".finish").c_str());
     auto shell = start("exec setsid " + caller + " >$F.log 2>&1");
     EXPECT_TRUE(world::eventually([&] { return read("log").find("was lost") != std::string::npos; }));
     create("finish");
-    EXPECT_EQ(shell.wait().code, caller.starts_with("make") ? 0 : 7);
+    EXPECT_EQ(shell.wait().code, 7);
     create("log", "");
   }
+}
+
+TEST_F(PlainAcquire, AProgramReleasesItsOwnLock) {
+  create("mk", "all:\n\t@$(L) acquire $(N)\n\t@$(L) release $(N)\n");
+  EXPECT_EQ(start("exec make -f $F.mk").wait().code, 0);
+  EXPECT_FALSE(is_held());
 }
 
 TEST_F(PlainAcquire, AReleaseWithoutATokenEndsOnlyTheHoldOfItsScript) {
@@ -127,20 +195,10 @@ TEST_F(PlainAcquire, ParallelJobsReleaseTheirOwnSlots) {
   }
 }
 
-TEST_F(PlainAcquire, TheLockOfABackgroundJobIsNotRenewedForTheScript) {
-  auto script = start_in(bashes_.front(),
-                         "($L acquire $N >/dev/null; true) & job() { $L acquire $N-b >/dev/null; true; }; "
-                         "job & wait; sh $F.job");
-  written_pid("work");
-  EXPECT_FALSE(is_renewed_for(script.pid()));
-  create("finish");
-}
-
 TEST_F(PlainAcquire, AShellThatRunsOnlyTheCallIsNotItsScript) {
   auto script = start_in("bash", R"(dash -c "$L acquire $N >/dev/null 2>&1"; sh $F.job
                                     dash -c "$L release $N >/dev/null")");
   written_pid("work");
-  EXPECT_TRUE(is_renewed_for(script.pid()));
   create("finish");
   EXPECT_EQ(script.wait().code, 0);
   EXPECT_FALSE(is_held());
@@ -152,14 +210,15 @@ TEST_F(PlainAcquire, AnInheritedTokenOfAnotherLockDoesNotHideTheScriptsHold) {
   EXPECT_FALSE(is_held());
 }
 
-TEST_F(PlainAcquire, AReleaseInATrapWaitsForTheForegroundCommand) {
+TEST_F(PlainAcquire, AReleaseInATrapWaitsForTheWorkOfACanceledScript) {
   for (const auto& bash : bashes_) {
-    for (const std::string work : {"sh $F.job", "out=$(sh $F.job)", "echo | sh $F.job | cat",
-                                   "env --ignore-signal=INT,QUIT sh $F.job"}) {
+    for (const std::string work :
+         {"sh $F.job", "out=$(sh $F.job)", "echo | sh $F.job | cat", "env --ignore-signal=INT,QUIT sh $F.job",
+          "sh $F.job & wait", "bash $F.job </dev/null"}) {
       SCOPED_TRACE(bash + ": " + work);
       auto script = start_in(bash,
                              "$L acquire $N >/dev/null; trap '$L release $N' EXIT; "
-                             "sleep 60 & echo $! >$F.background; " +
+                             "nohup sleep 60 >/dev/null 2>&1 & echo $! >$F.background; " +
                                  work + "; true");
       written_pid("work");
       script.signal(SIGTERM);
@@ -195,21 +254,44 @@ TEST_F(PlainAcquire, TheHolderIsDescribedByItsScript) {
   EXPECT_EQ(script.wait().code, 0);
 }
 
-TEST_F(PlainAcquire, ACommandWithoutInputIsNoBackgroundJob) {
-  auto script = start_in(bashes_.front(),
-                         "$L acquire $N >/dev/null; trap '$L release $N' EXIT; bash $F.job </dev/null");
-  written_pid("work");
-  script.signal(SIGTERM);
-  EXPECT_THAT(script.wait().err, HasSubstr("will be released when"));
-  create("finish");
-  EXPECT_TRUE(becomes_free());
+TEST_F(PlainAcquire, AReleaseWaitsForAJobThatOutlivesTheScript) {
+  for (const std::string shell : {"bash", "dash", "zsh"}) {
+    if (!world::installed_or_skip(shell)) continue;
+    SCOPED_TRACE(shell);
+    const auto end = start_in(shell, R"sh($L acquire -S 2 $N; $L acquire -S 2 $N
+      sh $F.job >/dev/null 2>&1 & await work; $L release $N && $L release $N && ! $L release $N)sh")
+                         .wait();
+    EXPECT_EQ(end.code, 0) << end.err;
+    EXPECT_TRUE(stays_held());
+    EXPECT_EQ(status()["holder_count"], 2);
+    create("finish");
+    ASSERT_TRUE(becomes_free());
+  }
 }
 
-TEST_F(PlainAcquire, AShellWithASubstitutionIsAScript) {
-  auto script = start_in("bash", R"(dash -c "T=\$($L acquire $N) sh $F.job")");
-  written_pid("work");
-  EXPECT_FALSE(is_renewed_for(script.pid()));
+TEST_F(PlainAcquire, AnOrphanKeepsAReleasedLockOnlyForAWhile) {
+  const auto end =
+      start_in("bash", "$L acquire $N; sh -c 'sh $F.job >/dev/null 2>&1 &'; await work; $L release $N")
+          .wait();
+  EXPECT_THAT(end.err, HasSubstr("will be released when"));
+  EXPECT_EQ(world::ctl({"run", "-w", "25s", name_, "--", "true"}).code, 0);
+  EXPECT_FALSE(world::dead(written_pid("work")));
   create("finish");
+}
+
+TEST_F(PlainAcquire, AReleaseDoesNotWaitForAJobThatWaitsForTheLock) {
+  const auto end =
+      start_in("bash", "$L acquire $N; ($L -q run -w 20s $N -- true; exit) & $L release $N; wait $!").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
+TEST_F(PlainAcquire, AJobThatReleasesItsSlotDoesNotWaitForTheOthers) {
+  const auto end = start_in(bashes_.front(), R"sh(
+      t=$($L acquire -S 2 $N); (await second; $L release $N --token $t; touch $F.finish) &
+      $L acquire -S 2 $N >/dev/null; touch $F.second; sh $F.job; wait; $L release $N)sh")
+                       .wait();
+  EXPECT_EQ(end.err, "");
+  EXPECT_FALSE(is_held());
 }
 
 TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
@@ -223,14 +305,19 @@ TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
   EXPECT_TRUE(becomes_free());
 }
 
-TEST_F(PlainAcquire, AnyOtherReleaseTakesEffectAtOnce) {
+TEST_F(PlainAcquire, AReleaseWaitsForNoOtherProcess) {
   for (const auto& bash : bashes_) {
-    const auto end = start_in(bash,
-                              "trap 'kill $one $!' EXIT; $L acquire $N >/dev/null; exec > >(cat); sleep 60 & "
-                              "one=$!; await nothing & $L release $N | cat; is_free")
-                         .wait();
-    EXPECT_EQ(end.code, 0) << bash;
-    EXPECT_EQ(end.err, "");
+    for (const std::string script :
+         {"sleep 60 & $L acquire $N; $L release $N", "$L acquire $N; sleep 60 & $L release --now $N",
+          "$L acquire $N; setsid sleep 60 & $L release $N",
+          "$L acquire $N; nohup sleep 60 >/dev/null 2>&1 & $L release $N",
+          "$L acquire $N; exec > >(cat | cat); $L release $N | cat | cat",
+          "$L acquire $N; { read -r line; $L release $N; } < <(echo; exec sleep 60)"}) {
+      SCOPED_TRACE(bash + ": " + script);
+      const auto end = start_in(bash, "trap 'kill $! 2>/dev/null || :' EXIT; " + script + "; is_free").wait();
+      EXPECT_EQ(end.code, 0);
+      EXPECT_EQ(end.err, "");
+    }
   }
 }
 

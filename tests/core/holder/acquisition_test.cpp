@@ -103,6 +103,27 @@ TEST_F(Acquisitions, ARequestThatDoesNotWaitAndGetsNoReplyIsNoConflict) {
   EXPECT_EQ(acquired.value().verdict, Verdict::not_reached);
 }
 
+TEST_F(Acquisitions, AWaitThatEndsInAnOutageIsNoConflict) {
+  driver.open_session();
+  start({"a", 10s, 1s});
+  driver.finish<lock::Acquire>(client::TimedOut{});
+  EXPECT_FALSE(driver.finish<lock::Acquire>(client::TimedOut{}).wait);
+  EXPECT_EQ(acquired.value().verdict, Verdict::not_reached);
+}
+
+TEST_F(Acquisitions, AWaitThatEndsBeforeAnyReplyStillFindsAHolder) {
+  start({"a", 10s, 1ms});
+  driver.finish<lock::Acquire>(client::TimedOut{});
+  driver.reply<lock::Acquire>(lock::Held{"another"});
+  EXPECT_EQ(acquired.value().verdict, Verdict::blocked);
+}
+
+TEST_F(Acquisitions, AnUnknownOutcomeOfARequestThatWasNeverQueuedIsNoConflict) {
+  start({"a", 10s, 1s});
+  driver.finish<lock::Acquire>(client::Unknown{});
+  EXPECT_EQ(acquired.value().verdict, Verdict::not_reached);
+}
+
 TEST(Elections, BackOffUntilAHoldHasLasted) {
   Election election(false);
   EXPECT_EQ(election.pause_after(RunEnd::not_reached, 10s), 250ms);

@@ -8,9 +8,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-template <bool kIsPlain>
-struct StartedRenewer : testing::Test {
-  StartedRenewer() {
+struct WhilePidRenewer : testing::Test {
+  WhilePidRenewer() {
     renewer.start([] {});
   }
   void end_hold(const std::string& what) {
@@ -25,28 +24,10 @@ struct StartedRenewer : testing::Test {
   FakeCommand script;
   std::optional<Notice> notice;
   const Grant grant{.name = "a", .ttl = 3s, .deadline = loop.now() + 3s};
-  LeaseRenewer renewer{
-      driver, loop, script, {grant, plan_for(grant, loop.now()), true, store_in(notice), {}, kIsPlain}};
+  LeaseRenewer renewer{driver, loop, script, {grant, plan_for(grant, loop.now()), true, store_in(notice)}};
 };
-using PlainRenewer = StartedRenewer<true>;
-using WhilePidRenewer = StartedRenewer<false>;
 
-TEST_F(PlainRenewer, SendsNothingForAThirdOfTheLease) {
-  loop.pass(999ms);
-  EXPECT_EQ(driver.find<lock::Renew>(), nullptr);
-  loop.pass(1ms);
-  EXPECT_NE(driver.find<lock::Renew>(), nullptr);
-}
-
-TEST_F(PlainRenewer, TakesAReleaseFromElsewhereForNoLoss) {
-  loop.pass(1s);
-  end_hold("released");
-  loop.pass(5s);
-  EXPECT_FALSE(notice);
-}
-
-TEST_F(PlainRenewer, ReportsABreak) {
-  loop.pass(1s);
+TEST_F(WhilePidRenewer, ReportsABreak) {
   end_hold("broken");
   EXPECT_EQ(notice.value().kind, Notice::Kind::taken);
   EXPECT_FALSE(renewer.dismiss());

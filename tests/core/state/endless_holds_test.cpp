@@ -54,6 +54,15 @@ TEST_F(EndlessHolds, GetTheLongestLeaseThatAnOperatorHasSet) {
   EXPECT_FALSE(world.holder("x"));
 }
 
+TEST_F(EndlessHolds, GetARaisedLimitOnlyBelowLevelSeven) {
+  for (const base::Level level : {base::kLevelSixth, base::kLevelSeventh}) {
+    World its({}, level);
+    its.apply(Configure{{{"ttl_max", 7 * 86'400'000}}});
+    ASSERT_THAT(its.ask(its.open(), owned_by("a", "x")), is<Granted>());
+    EXPECT_EQ(is_endless(its.holder("x")->left), level == base::kLevelSeventh);
+  }
+}
+
 TEST_F(EndlessHolds, AreRefusedBelowLevelSix) {
   World old({}, base::kLevelFifth);
   EXPECT_THAT(old.ask(old.open(), owned_by("a", "x")), refused_because("the lease must be between"));

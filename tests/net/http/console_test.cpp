@@ -214,6 +214,17 @@ TEST_F(Console, FindsAndBreaksAHoldByKeyboardAndShowsTheCommandThatFreesIt) {
   EXPECT_TRUE(browser.shows("[data-key=Holders]", "the next"));
 }
 
+TEST_F(Console, SaysHowToFreeAHoldWithoutExpiry) {
+  start(1, {});
+  const auto token = send("POST", "/v1/locks/" + kEscapedName)["token"].dump();
+  auto& browser = open("#/locks/" + kEscapedName);
+  ASSERT_TRUE(browser.shows(".notice", "No expiry. The hold with token " + token));
+  EXPECT_TRUE(browser.shows(".notice", "--while-pid $$"));
+  const auto command = each(".notice code").at(0).get<std::string>();
+  EXPECT_EQ(run("lockctl() { printf '%s\\n' \"$@\"; }; " + command),
+            "release\n" + kMarkupName + "\n--token=" + token + "\n");
+}
+
 TEST_F(Console, ShowsOutputWithoutItsColorCodes) {
   start(1, {});
   const auto token = send("POST", "/v1/once/tests", {{"every", "year"}})["token"];

@@ -57,6 +57,16 @@ TEST(HttpLocks, CostTwoLogEntriesAlsoInSessionsOfTheirOwn) {
   EXPECT_EQ(entries() - before, 2);
 }
 
+TEST(HttpLocks, DoNotExpireWithoutALease) {
+  const auto name = fresh_name();
+  const auto granted = server().call("POST", lock_path(name));
+  ASSERT_EQ(granted.status, 200u) << granted.body;
+  EXPECT_TRUE(granted.json()["left_ms"].is_null());
+  EXPECT_TRUE(server().call("PUT", held_as(name, granted)).json()["left_ms"].is_null());
+  EXPECT_TRUE(server().call("GET", lock_path(name)).json()["holder"]["left_ms"].is_null());
+  EXPECT_EQ(server().call("DELETE", held_as(name, granted)).status, 200u);
+}
+
 TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {
   const auto name = fresh_name();
   const auto granted = server().call("POST", lock_path(name), R"({"lease": "30s", "note": "moving house"})");

@@ -39,6 +39,7 @@ TEST(HttpOnce, GivesTheRunToTheFirstAndItsOutcomeToTheOthers) {
 TEST(HttpOnce, PassesToTheNextCallerWhenTheRunnersSessionEnds) {
   const auto path = "/v1/once/" + fresh_name();
   const auto first = server().call("POST", path);
+  EXPECT_GT(first.json()["left_ms"], 23 * 3'600'000) << "nothing renews a lease that was not stated";
   Wire waiting(server().http_port());
   waiting.send(request("POST", path, R"({"wait": "1m"})"));
   server().call("DELETE", session_of(first));

@@ -16,7 +16,7 @@ Model::MaybeReply Model::acquire(SessionId id, Sequence sequence, const Acquire&
   if (is_pool && (wanted >= request.locks.size() || request.locks.size() > limits_.names_per_pool))
     return Refused{};
   auto ttl = request.detached;
-  if (ttl == kNoExpiry && limits_.ttl_max != std::chrono::hours(24)) ttl = limits_.ttl_max;
+  if (ttl == kNoExpiry && limits_.ttl_max < std::chrono::hours(24)) ttl = limits_.ttl_max;
   if (ttl && ttl != kNoExpiry && (*ttl < limits_.ttl_min || *ttl > limits_.ttl_max))
     return Refused{};
   if (request.max_hold && (*request.max_hold < limits_.ttl_min || *request.max_hold > limits_.record_ttl_max))

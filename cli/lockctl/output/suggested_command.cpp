@@ -1,4 +1,4 @@
-#include "cli/lockctl/verbs/suggested_command.hpp"
+#include "cli/lockctl/output/suggested_command.hpp"
 
 #include <unistd.h>
 

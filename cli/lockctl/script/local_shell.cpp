@@ -1,0 +1,103 @@
+#include "cli/lockctl/script/local_shell.hpp"
+
+#include <algorithm>
+#include <unistd.h>
+#include <utility>
+
+#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/script/caller.hpp"
+#include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
+#include "cli/lockctl/script/renewer_socket.hpp"
+#include "cli/lockctl/script/script_mark.hpp"
+#include "core/base/bytes.hpp"
+
+namespace lockctl {
+
+// A shell may have replaced itself with its last command, so this process is the first of the shells.
+LocalShell::LocalShell(ShellServers servers)
+    : servers_(std::move(servers)), lineage_(lineage_of(::getpid())), shells_(calling_shells()) {
+  if (!lineage_.empty()) shells_.insert(shells_.begin(), lineage_.front());
+}
+
+void LocalShell::include_ancestors() {
+  shells_.insert(shells_.end(), lineage_.begin(), lineage_.end());
+}
+
+base::Task<client::Outcome> LocalShell::ask(const client::Question& question) {
+  co_return servers_.ask(question);
+}
+
+std::size_t LocalShell::distance_to(const std::optional<cli::Process>& process) const {
+  const auto found = std::ranges::find_if(
+      shells_, [&](const auto& one) { return process && is_same_process(one, *process); });
+  return found == shells_.end() ? holder::Kinship::kUnrelated
+                                : static_cast<std::size_t>(found - shells_.begin());
+}
+
+// A job that has lost its parent still has the mark of the script.
+bool LocalShell::is_job(const cli::Process& process) const {
+  const auto above = lineage_of(process.pid);
+  return std::ranges::any_of(shells_, [&](const cli::Process& shell) {
+    return is_among(shell, above) || has_mark(process.pid, shell);
+  });
+}
+
+holder::Kinship LocalShell::kinship_of(const std::string& origin) const {
+  const auto its = EntryOrigin::decode(origin);
+  if (!its) {
+    const bool is_renewed = EntryOrigin::is_renewed(origin);
+    return {.is_renewed = is_renewed, .is_outside = is_renewed, .may_be_of_job = true};
+  }
+  const auto owner = its->owner_for(lineage_);
+  const auto& watched = its->watched;
+  const bool is_for_job = watched && !is_among(*watched, lineage_);
+  return {
+      .to_acquirer = distance_to(owner),
+      .to_watched = distance_to(watched),
+      .is_renewed = watched.has_value(),
+      .is_for_job = is_for_job,
+      .is_outside = is_for_job && !(owner && is_among(*owner, lineage_)) && !has_mark(::getpid(), *watched),
+      .is_abandoned = !watched && !owner,
+      .may_be_of_job = !owner || is_job(*owner)};
+}
+
+// The renewers cover a script whose notes cannot be read, as under sudo.
+std::vector<lock::Token> LocalShell::known_holds(const std::string& name) const {
+  std::vector<lock::Token> tokens;
+  for (const auto& note : notes_above(name)) tokens.push_back(note.token);
+  if (!tokens.empty()) return tokens;
+  for (const auto& renewer : RenewerSocket::list()) {
+    if (renewer.may_have(name) && renewer.renews_at(servers_.endpoints)) tokens.push_back(renewer.token);
+  }
+  return tokens;
+}
+
+// The origin tells equal entries of different clusters apart.
+SocketName LocalShell::pending_release_of(const holder::NamedEntry& entry) {
+  const auto id = entry.id();
+  return {"lockctl-releases", {id.session.value, id.acquire.value, base::crc32c(entry.entry.origin)}};
+}
+
+bool LocalShell::is_being_released(const holder::NamedEntry& entry) const {
+  return skips_pending_releases_ && is_socket_of_owner(pending_release_of(entry), ::getpid());
+}
+
+bool LocalShell::has_work(const holder::NamedEntry& entry) {
+  work_ = StartedWork::find(entry.entry.origin);
+  return work_.has_value();
+}
+
+// After a restore, the cluster at the renewer's endpoints has another id. For the script, a release from
+// outside is a loss, which its renewer must report.
+bool LocalShell::dismiss_renewer(const holder::NamedEntry& entry) {
+  if (kinship_of(entry.entry.origin).is_outside) return true;
+  return std::ranges::all_of(RenewerSocket::list(), [&](const RenewerSocket& renewer) {
+    const bool is_its = renewer.token == entry.token && renewer.has_entry(entry.id()) &&
+                        renewer.may_have(entry.name) &&
+                        (renewer.is_from(servers_.cluster()) || renewer.renews_at(servers_.endpoints));
+    return !is_its || renewer.dismiss();
+  });
+}
+
+}  // namespace lockctl

@@ -1,0 +1,98 @@
+#include "core/holder/release.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/holder/calls.hpp"
+
+namespace holder {
+namespace {
+
+using ReleaseKind = ReleaseResult::Kind;
+
+// Returns true if the caller's renewed entry is followed by one that the caller could mean as well.
+bool is_ambiguous(const Shell& shell, const lock::EntryList& list, const lock::ListedEntry& chosen) {
+  const auto own = shell.kinship_of(chosen.origin);
+  if (!own.is_renewed || own.is_for_job || own.to_acquirer == Kinship::kUnrelated) return false;
+  return std::any_of(std::ranges::find(list.entries, chosen) + 1, list.entries.end(), [&](const auto& later) {
+    return later.is_detached && shell.kinship_of(later.origin).may_be_of_job;
+  });
+}
+
+base::Task<ReleaseResult> break_from_outside(Shell& shell, NamedEntry entry) {
+  const client::Question request =
+      lock::Operation(lock::Break{entry.name, entry.token, "released from outside its script"});
+  const auto outcome = co_await shell.ask(request);
+  const auto result = reply_as<lock::Broken>(outcome) ? lock::Reply(lock::Released{}) : outcome;
+  co_return ReleaseResult{ReleaseKind::broken, result, entry.token, entry};
+}
+
+base::Task<ReleaseResult> release_chosen(Shell& shell, const ReleaseOptions& options,
+                                         const lock::EntryList& list, NamedEntry entry) {
+  ReleaseResult result{ReleaseKind::sent, lock::Reply(lock::Released{}), entry.token, entry};
+  if (!options.is_immediate) {
+    if (shell.kinship_of(entry.entry.origin).is_outside) co_return co_await break_from_outside(shell, entry);
+    if (is_ambiguous(shell, list, entry.entry)) {
+      result.kind = ReleaseKind::kept;
+    } else if (shell.has_work(entry)) {
+      result.kind = ReleaseKind::deferred;
+    }
+  }
+  if (result.kind == ReleaseKind::sent) result.outcome = co_await end_entry(shell, entry);
+  co_return result;
+}
+
+// The servers' reply gives the reason, or ends the only entry of an account that may not list it.
+base::Task<ReleaseResult> release_unlisted(Shell& shell, std::string name, lock::Token token) {
+  const client::Question request =
+      lock::Operation(lock::Release{.name = std::move(name), .token = token, .refuses_nested = true});
+  const auto outcome = co_await shell.ask(request);
+  co_return ReleaseResult{ReleaseKind::sent, outcome, token};
+}
+
+base::Task<ReleaseResult> release_for_owner(Shell& shell, const ReleaseOptions& options) {
+  const client::Question query = lock::Query(lock::GetEntries{options.name, {}, options.owner});
+  const auto outcome = co_await shell.ask(query);
+  const auto* list = reply_as<lock::EntryList>(outcome);
+  if (list == nullptr) co_return ReleaseResult{ReleaseKind::sent, outcome};
+  const NamedEntry entry{options.name, list->token, list->entries.at(0)};
+  co_return co_await release_chosen(shell, options, *list, entry);
+}
+
+}  // namespace
+
+// If another client ends the chosen entry first, the choice is made again.
+base::Task<ReleaseResult> release(Shell& shell, ReleaseOptions options) {
+  if (!options.owner.empty()) co_return co_await release_for_owner(shell, options);
+  const auto& name = options.name;
+  auto& token = options.token;
+  for (std::optional<NamedEntry> missed;; options.is_token_given = true) {
+    auto listing =
+        options.is_token_given ? list_entries(shell, name, token) : find_own_hold(shell, name, token);
+    const auto listed = co_await listing;
+    const auto* list = reply_as<lock::EntryList>(listed);
+    if (list != nullptr) token = list->token;
+    if (!token || !has_reply(listed) || reply_as<lock::NotHeld>(listed))
+      co_return ReleaseResult{ReleaseKind::sent, listed, token};
+    if (list == nullptr) co_return co_await release_unlisted(shell, name, token);
+    const auto choice = choose_entry(shell, *list);
+    if (const auto* code = base::get_if<lock::Code>(&choice)) {
+      if (*code == lock::Code::release_of_attached) co_return co_await release_unlisted(shell, name, token);
+      co_return ReleaseResult{ReleaseKind::sent, lock::Reply(lock::refusal(*code, name)), token};
+    }
+    const NamedEntry entry{name, token, base::get<lock::ListedEntry>(choice)};
+    auto result = co_await release_chosen(shell, options, *list, entry);
+    if (!reply_as<lock::NotHeld>(result.outcome) || std::exchange(missed, entry) == entry) co_return result;
+  }
+}
+
+// The script has said that its work is done, so it needs no protection even if the request then fails.
+base::Task<client::Outcome> end_entry(Shell& shell, NamedEntry entry) {
+  if (!shell.dismiss_renewer(entry)) co_return lock::Reply(lock::NotHeld{});
+  const lock::EndedEntry record{entry.entry.origin, lock::EntryEnd::released};
+  const client::Question request = lock::Operation(
+      lock::Release{.name = entry.name, .token = entry.token, .entry = entry.id(), .record = record});
+  co_return co_await shell.ask(request);
+}
+
+}  // namespace holder

@@ -37,18 +37,6 @@ bool parse_field(std::string_view fields, int wanted, T& value) {
   return std::from_chars(fields.data(), fields.data() + fields.size(), value).ec == std::errc();
 }
 
-// The names in a folder of /proc that are numbers: of processes, or of a process's threads.
-std::vector<pid_t> numbers_in(const std::string& path) {
-  std::vector<pid_t> numbers;
-  const int fd = ::openat(procfs(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const std::unique_ptr<DIR, int (*)(DIR*)> folder(fd < 0 ? nullptr : ::fdopendir(fd), &::closedir);
-  if (!folder) return numbers;
-  while (const dirent* entry = ::readdir(folder.get())) {
-    if (const auto number = base::parse_integer<pid_t>(entry->d_name)) numbers.push_back(*number);
-  }
-  return numbers;
-}
-
 // Kernels without CONFIG_PROC_CHILDREN tell a process's children only by asking all for their parent.
 bool lists_children() {
   static const bool listed = [] {
@@ -60,13 +48,24 @@ bool lists_children() {
 
 std::vector<pid_t> search_children(pid_t parent) {
   std::vector<pid_t> found;
-  for (const pid_t pid : numbers_in(".")) {
+  for (const pid_t pid : all_processes()) {
     if (const auto process = find_process(pid); process && process->parent == parent) found.push_back(pid);
   }
   return found;
 }
 
 }  // namespace
+
+std::vector<pid_t> numbers_in_proc(const std::string& path) {
+  std::vector<pid_t> numbers;
+  const int fd = ::openat(procfs(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const std::unique_ptr<DIR, int (*)(DIR*)> folder(fd < 0 ? nullptr : ::fdopendir(fd), &::closedir);
+  if (!folder) return numbers;
+  while (const dirent* entry = ::readdir(folder.get())) {
+    if (const auto number = base::parse_integer<pid_t>(entry->d_name)) numbers.push_back(*number);
+  }
+  return numbers;
+}
 
 std::optional<Process> parse_stat(std::string_view line) {
   const auto open = line.find('(');
@@ -112,7 +111,7 @@ std::vector<pid_t> children_of(pid_t parent, Threads threads) {
   if (!lists_children()) return search_children(parent);
   const auto tasks = std::to_string(parent) + "/task";
   std::vector<pid_t> children;
-  for (const pid_t thread : threads == Threads::first ? std::vector{parent} : numbers_in(tasks)) {
+  for (const pid_t thread : threads == Threads::first ? std::vector{parent} : numbers_in_proc(tasks)) {
     const auto listed = read_proc(tasks + "/" + std::to_string(thread) + "/children");
     const char* const end = listed.data() + listed.size();
     pid_t child = 0;

@@ -34,6 +34,12 @@ std::vector<std::string> arguments_of(pid_t pid);
 // Returns true if the process has been forked and has started no other program, like a subshell.
 bool is_plain_fork(pid_t pid);
 
+// Returns the names in a directory below /proc that are numbers, or none if it cannot be read.
+std::vector<int> numbers_in_proc(const std::string& path);
+inline std::vector<pid_t> all_processes() {
+  return numbers_in_proc(".");
+}
+
 // Also those that are dead and wait to be reaped. Of the first thread alone it is told in a few microseconds.
 enum class Threads { first, all };
 std::vector<pid_t> children_of(pid_t parent, Threads threads = Threads::all);

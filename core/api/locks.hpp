@@ -267,13 +267,14 @@ struct Release {
   // The hold remembers this. By default, a named entry counts as lapsed and any other as exchanged.
   std::optional<EndedEntry> record = {};
   bool sets_marks = false;
-  bool is_surplus = false;  // The caller's own entry has ended, so the request sets only the first mark.
+  bool is_surplus = false;   // The caller's own entry has ended, so the request sets only the first mark.
+  bool was_stopped = false;  // as in a Leave; it counts only for an `entry` without `sets_marks`
   bool operator==(const Release&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr Traits kTraits{.needs_leader = true, .is_urgent = true};
   static constexpr base::Tag kTag{2, "release"};
   FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end, refuses_nested, record),
-         IGNORABLE_SINCE(5, sets_marks), SINCE(5, is_surplus));
+         IGNORABLE_SINCE(5, sets_marks), SINCE(5, is_surplus), IGNORABLE_SINCE(7, was_stopped));
 };
 // Releases the entry that this Acquire or Once of the same session was granted. The hold ends with its last
 // entry.
@@ -285,12 +286,13 @@ struct Leave {
   // Without `stop`, these explain why such a run has no result. See FinishOnce.
   std::string warning = {};
   std::string error_output = {};
+  bool was_stopped = false;  // The work was canceled or stopped, so the lock delay follows.
   bool operator==(const Leave&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr Traits kTraits{.needs_leader = true, .is_urgent = true};
   static constexpr base::Tag kTag{7, "leave"};
   FIELDS(acquire, IGNORABLE_SINCE(2, name), IGNORABLE_SINCE(4, has_failed, stop),
-         IGNORABLE_SINCE(5, warning, error_output));
+         IGNORABLE_SINCE(5, warning, error_output), IGNORABLE_SINCE(7, was_stopped));
 };
 // Returns the request that releases a grant under which no work has begun.
 inline Leave leave_unused(Sequence acquire, const std::string& name, const Granted& granted) {
@@ -343,7 +345,7 @@ struct Break {
   FIELDS(name, token, reason, now);
 };
 struct Broken {
-  Millis blocked_for{0};  // The names are free after this time at the latest.
+  Millis blocked_for{0};  // The names are free after this time, unless the holder reports work.
   bool operator==(const Broken&) const = default;
   static constexpr base::Tag kTag{33, "broken"};
   FIELDS(blocked_for);
@@ -357,11 +359,17 @@ struct Renew {
   // Confirms this entry if it is provisional. The reply is NotHeld if the hold no longer has it.
   std::optional<DetachedEntry> entry = {};
   std::string kept_for = {};  // The script has ended, and the hold is renewed for these processes.
+  // The hold was broken, and its work has not ended. This extends its block, and never a hold.
+  bool is_stopping = false;
+  // `entry` has been released, and lasts only for its remaining work. It loses its owner, and gets this
+  // lease.
+  bool is_released = false;
   bool operator==(const Renew&) const = default;
   using Replies = OneOf<struct Renewed, struct NotHeld>;
   static constexpr Traits kTraits{.needs_leader = true, .is_urgent = true};
   static constexpr base::Tag kTag{3, "renew"};
-  FIELDS(name, token, ttl, IGNORABLE_SINCE(4, entry), IGNORABLE_SINCE(5, kept_for));
+  FIELDS(name, token, ttl, IGNORABLE_SINCE(4, entry), IGNORABLE_SINCE(5, kept_for),
+         SPARSE_SINCE(7, is_stopping), IGNORABLE_SINCE(7, is_released));
 };
 struct Renewed {
   Lease lease;

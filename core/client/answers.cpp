@@ -285,6 +285,7 @@ void Client::finish_all(Turn& turn, const std::vector<CallId>& calls, const lock
 
 void Client::session_gone(Turn& turn, bool certain) {
   session_.gone();
+  link_.close_aside(turn.effects);
   acknowledges_ = true;
   finish_all(turn, calls_.list(Kind::renewal), lock::SessionExpired{});
   opening_asked_.reset();

@@ -118,12 +118,14 @@ void Client::connected(Turn& turn, const Connected& connected) {
 
 void Client::disconnected(Turn& turn, LinkId link) {
   if (routes_.direct().has(link)) return lose_direct(turn, link);
+  if (link_.is_aside(link)) return link_.close_aside(turn.effects);
   if (!link_.is(link)) return;
   link_.lost(turn.now);
   link_lost(turn);
 }
 
 void Client::received(Turn& turn, const Received& received) {
+  if (link_.is_aside(received.link)) return received_aside(turn, received);
   const auto& reply = received.reply;
   const bool is_direct = routes_.direct().has(received.link);
   // The cluster-id check has not ended, so the read is sent again afterwards.
@@ -165,8 +167,10 @@ void Client::received(Turn& turn, const Received& received) {
                         base::holds_alternative<lock::SnapshotTaken>(reply);
   heard(!from_any);
   if (!from_any) too_old_.clear();
-  if (!is_direct && is_command(sent.purpose) && !base::holds_alternative<lock::Settings>(reply))
+  if (!is_direct && is_command(sent.purpose) && !base::holds_alternative<lock::Settings>(reply)) {
     link_.note_command_reply();
+    link_.close_aside(turn.effects);
+  }
   if (!answer(turn, sent, reply)) return leave({});
   if (received.location) routes_.note(turn.now, *received.location, link_, turn.effects);
 }
@@ -219,11 +223,37 @@ void Client::run_deadlines(Turn& turn) {
   if (session_.opening() && !wants_session) session_gone(turn, true);
 }
 
+// A new connection takes several round trips, so on a slow link the pending renewal is the fastest one.
+void Client::leave_silent_link(Turn& turn) {
+  if (session_.open()) {
+    inflight_aside_ = inflight_;
+    std::erase_if(inflight_aside_, [](const auto& entry) {
+      const auto& [purpose, direct] = entry.second;
+      return direct || !is_command(purpose) || base::holds_alternative<ForOpening>(purpose);
+    });
+    link_.set_aside(turn.now, turn.effects);
+  } else {
+    link_.leave_silent(turn.now, turn.effects);
+  }
+  link_lost(turn);
+}
+
+// Only a reply that a command has been executed is a reason to return.
+void Client::received_aside(Turn& turn, const Received& late) {
+  if (!inflight_aside_.contains(late.call)) return;
+  if (base::holds_alternative<lock::NotLeader>(late.reply) ||
+      base::holds_alternative<lock::LeadershipLost>(late.reply) || base::holds_alternative<lock::Busy>(late.reply))
+    return link_.close_aside(turn.effects);
+  link_lost(turn);
+  link_.take_back(turn.now, turn.effects);
+  inflight_ = std::exchange(inflight_aside_, {});
+  received(turn, late);
+}
+
 void Client::run_link(Turn& turn) {
   if (const auto ends = silence_ends(); ends && *ends <= turn.now) {
     patience_ = std::min(2 * patience_, config_.reply_timeout);
-    link_.leave_silent(turn.now, turn.effects);
-    link_lost(turn);
+    leave_silent_link(turn);
   }
   if (link_.up() && link_.is_full() && !asks_in_passing()) {
     link_.make_room(turn.now, turn.effects);

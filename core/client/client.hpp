@@ -5,7 +5,8 @@
 // leaders in between is retried here, under the same (session, sequence), so that nothing is done twice.
 //
 // There is one link at a time, to the server that presumably leads, and beside it shortcuts to the leaders of
-// other groups. What stands unanswered is asked again on every new link. Of a session's operations at most
+// other groups. A silent link of a session stays open until another has served it, and is used again if it
+// answers first. What stands unanswered is asked again on every new link. Of a session's operations at most
 // half as many as the servers keep replies for are in its Window; more wait here.
 #pragma once
 
@@ -125,6 +126,8 @@ class Client {
   void unsayable(Turn& turn, const Unsayable& unsayable);
   void run_deadlines(Turn& turn);
   void run_link(Turn& turn);
+  void leave_silent_link(Turn& turn);
+  void received_aside(Turn& turn, const Received& received);
   bool wanted() const;
   bool asks_in_passing() const;
   bool closing() const { return calls_.count(Kind::close) != 0; }
@@ -210,6 +213,7 @@ class Client {
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::optional<Overdue> overdue_;
   std::map<std::uint64_t, Sent> inflight_;
+  std::map<std::uint64_t, Sent> inflight_aside_;  // the session's requests on the link that was set aside
   std::uint64_t last_wire_call_ = 0;
   std::uint64_t links_lost_ = 0;
   std::set<std::string> too_old_;  // endpoints whose servers didn't know a request, since one was answered

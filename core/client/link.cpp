@@ -83,6 +83,29 @@ void Link::leave_silent(Instant now, Effects& effects) {
   leave(now, {}, effects);
 }
 
+void Link::set_aside(Instant now, Effects& effects) {
+  close_aside(effects);
+  aside_ = Aside{base::get<Up>(state_), last_tried_};
+  pass_over(now);
+  lost(now);
+  hint_.clear();
+}
+
+void Link::take_back(Instant now, Effects& effects) {
+  if (const auto* connecting = base::get_if<Connecting>(&state_)) effects.closes.push_back(Close{connecting->id});
+  if (up()) effects.closes.push_back(Close{id()});
+  auto aside = std::exchange(aside_, std::nullopt).value();
+  aside.up.heard = now;
+  state_ = aside.up;
+  last_tried_ = std::move(aside.endpoint);
+  hint_.clear();
+  goes_by_hint_ = is_redirected_ = false;
+}
+
+void Link::close_aside(Effects& effects) {
+  if (const auto aside = std::exchange(aside_, std::nullopt)) effects.closes.push_back(Close{aside->up.id});
+}
+
 void Link::make_room(Instant now, Effects& effects) {
   if (full_ < 32) ++full_;
   if (goes_by_hint_) leader_is_out_of_reach_ = true;

@@ -49,6 +49,12 @@ class Link {
   void leave(Instant now, const std::string& leader, Effects& effects);
   // The same: it owes an answer, and may be dead.
   void leave_silent(Instant now, Effects& effects);
+  // Does that too, but keeps the connection open, because the link may only have become slow.
+  void set_aside(Instant now, Effects& effects);
+  bool is_aside(LinkId link) const { return aside_ && aside_->up.id == link; }
+  // Requires a link that was set aside. It replaces the present link or attempt.
+  void take_back(Instant now, Effects& effects);
+  void close_aside(Effects& effects);
   // Closes the link to a full server. Once all are full there is no hurry: who asks again and again takes the
   // time of those who are served.
   void make_room(Instant now, Effects& effects);
@@ -72,6 +78,11 @@ class Link {
     bool takes_commands = false;
   };
 
+  struct Aside {
+    Up up;
+    std::string endpoint;
+  };
+
   void connect(Instant now, Effects& effects);
   std::string choose(Instant now);
   void pass_over(Instant now);
@@ -80,6 +91,7 @@ class Link {
   Config config_;
   base::Random random_;
   base::Variant<Down, Connecting, Up> state_;
+  std::optional<Aside> aside_;
   LinkId last_id_;
   std::size_t next_;  // among the endpoints
   std::string hint_;  // where the leader is said to be; empty: unknown

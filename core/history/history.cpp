@@ -131,6 +131,9 @@ std::optional<Recorded> as_renewal(const Recorded& recorded) {
 bool is_unknown(const Recorded& recorded) {
   if (!recorded.end_ns || !recorded.reply) return true;
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  // Such an entry ends at a later release, or with its new lease.
+  const auto* renew = base::get_if<lock::Renew>(operation);
+  if (renew && renew->is_released && base::holds_alternative<lock::Renewed>(*recorded.reply)) return true;
   // A later release completes this one.
   if (const auto* released = base::get_if<lock::Released>(&*recorded.reply)) return released->is_deferred;
   // A waiter without a claim may have left a pending record.

@@ -17,8 +17,8 @@
 //                 many of a pool), of: [NAME, …] (the pool)], [pinned: true (of lockctl flock)]
 //                 -> granted: true, token, [entries, where above 1], [slot, of a counted one]
 //                 -> granted: false, [superseded: true], [deadlock: true]
-//   release       token -> released
-//   leave         token, of the grant that it gives back -> left
+//   release       token, [stopped: true, if the lock delay may follow] -> released
+//   leave         token, of the grant that it gives back, [stopped: true] -> left
 //   downgrade     token -> downgraded
 //   break         token, now -> broken: true, blocked_ms
 //                 -> broken: false

@@ -150,10 +150,16 @@ Described asked(const lock::FinishOnce& f) {
   return {f.name, "once_finish", std::move(args)};
 }
 
-Lines asked_leave(const std::optional<Grant>& grant) {
+JsonObject of_release(lock::Token token, bool was_stopped) {
+  auto args = of_token(token);
+  if (was_stopped) args.boolean("stopped", true);
+  return args;
+}
+
+Lines asked_leave(const std::optional<Grant>& grant, bool was_stopped = false) {
   Lines lines;
   if (!grant) return lines;
-  for (const auto& name : grant->names) lines.push_back({name, "leave", of_token(grant->token)});
+  for (const auto& name : grant->names) lines.push_back({name, "leave", of_release(grant->token, was_stopped)});
   return lines;
 }
 
@@ -162,9 +168,11 @@ Lines asked(const lock::Operation& operation, const Recorded& recorded) {
   return base::visit(Overload{
                          [&](const Acquire& a) { return asked(a, recorded.reply); },
                          [](const Release& r) {
-                           return Lines{{r.name, "release", of_token(r.token)}};
+                           return Lines{{r.name, "release", of_release(r.token, r.was_stopped)}};
                          },
                          [&](const Renew& r) {
+                           if (r.is_stopping) return Lines();
+                           if (r.is_released) return Lines{{r.name, "release", of_release(r.token, true)}};
                            const auto ttl = count(lease_of(r.ttl, recorded.reply));
                            return Lines{{r.name, "renew", of_token(r.token).number("ttl_ms", ttl)}};
                          },
@@ -175,7 +183,7 @@ Lines asked(const lock::Operation& operation, const Recorded& recorded) {
                          [](const PauseJob&) { return Lines(); },
                          [](const SetStatus& s) { return Lines{asked(s)}; },
                          [](const ClearStatus& c) { return Lines{asked(c)}; },
-                         [&](const Leave&) { return asked_leave(recorded.left); },
+                         [&](const Leave& l) { return asked_leave(recorded.left, l.was_stopped); },
                          [](const Downgrade& d) {
                            return Lines{{d.name, "downgrade", of_token(d.token)}};
                          },

@@ -17,7 +17,7 @@ struct NotStarted {
   int error = 0;  // an errno
   bool operator==(const NotStarted&) const = default;
 };
-// The command has exited. Its remaining processes were killed, but the kernel has not ended them yet.
+// Processes have outlasted SIGKILL, because they may not be signaled or the kernel has not ended them yet.
 struct Stuck {
   std::uint64_t processes = 0;
   bool operator==(const Stuck&) const = default;

@@ -5,7 +5,8 @@
 namespace holder {
 
 void release_entry(client::Driver& driver, const Grant& grant, Duration within,
-                   std::function<void(bool is_gone)> done, bool has_failed) {
+                   std::function<void(bool is_gone)> done, bool has_failed,
+                   std::optional<lock::EndedEntry> record) {
   // A close would confirm a provisional grant that the release has missed.
   const auto close = [&driver, done = std::move(done)](const client::Finished& finished) {
     if (!has_reply(finished.outcome)) return done(false);
@@ -14,7 +15,9 @@ void release_entry(client::Driver& driver, const Grant& grant, Duration within,
     const auto end = is_over ? dismiss_session : close_session;
     end(driver, [done, is_over] { done(is_over); });
   };
-  const lock::Release release{grant.name, grant.granted.token, grant.entry, has_failed};
+  lock::Release release{grant.name, grant.granted.token, grant.entry, has_failed};
+  release.record = std::move(record);
+  release.was_stopped = has_failed;
   driver.begin(lock::Operation(release), within, close);
 }
 

@@ -16,6 +16,7 @@ enum class KillStage : std::uint8_t { term, kill };
 struct LeftoverPolicy {
   std::optional<base::Duration> wait = {};  // All of them, daemons too, get this long and then SIGTERM.
   bool leaves_running = false;              // All of them keep running after the release.
+  bool waits_for_daemons = false;           // They count as work.
 };
 
 // Describes these processes by the one that needs the most time.
@@ -43,7 +44,7 @@ class GuardSchedule {
   Action on_exit(base::Instant now);
   void set_leftovers(Leftovers leftovers) { leftovers_ = leftovers; }
   // Returns true if daemons neither keep the lock nor get a signal, as long as the lock is safe.
-  bool spares_daemons() const { return !policy_.wait && !is_interrupted(); }
+  bool spares_daemons() const { return !policy_.wait && !policy_.waits_for_daemons && !is_interrupted(); }
   // Returns true if the guard should end now, and leave those processes running.
   bool may_leave(base::Instant now) const;
   // Returns the signal to send now, if any. It returns `term` only once.

@@ -13,6 +13,7 @@ namespace holder {
 
 struct Lease {
   using OnTaken = std::function<void(const std::string& why)>;
+  using OnReported = std::function<void(const client::Finished&)>;
 
   // Returns until when the lock is certainly held, or nullopt if the session has expired.
   std::function<std::optional<Instant>()> deadline;
@@ -20,7 +21,19 @@ struct Lease {
   std::function<bool()> is_at_max_hold = {};
   // Sets or clears the callback for a hold that the servers have ended.
   std::function<void(OnTaken)> on_taken = {};
+  // Tells the servers that the work of a broken hold has not ended, so that they keep its names blocked.
+  std::function<void(OnReported)> report_work = {};
 };
+
+// Returns Lease::report_work for a hold. The driver must outlive the result.
+inline std::function<void(Lease::OnReported)> work_reporter(client::Driver& driver, const std::string& name,
+                                                            lock::Token token, Duration ttl) {
+  const lock::Renew report{
+      .name = name, .token = token, .ttl = std::chrono::ceil<lock::Millis>(ttl), .is_stopping = true};
+  return [&driver, report](Lease::OnReported done) {
+    driver.begin(lock::Operation(report), report.ttl, std::move(done));
+  };
+}
 
 // An event that the user should learn of at once.
 struct Notice {
@@ -37,7 +50,7 @@ struct Notice {
     terminating_for_lease,
     terminating_for_max_hold,
     killed,
-    stuck,  // The lock is kept for `processes` that do not end.
+    stuck,  // The lock is kept for `processes` that cannot be stopped.
     guard_killed,
   };
   Kind kind;

@@ -49,7 +49,8 @@ LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Comm
 
 Lease LeaseRenewer::lease() {
   return {[this] { return config_.grant.deadline; }, [this] { return is_at_max_hold_; },
-          [this](Lease::OnTaken taken) { on_taken_ = std::move(taken); }};
+          [this](Lease::OnTaken taken) { on_taken_ = std::move(taken); },
+          work_reporter(driver_, config_.grant.name, config_.grant.granted.token, config_.grant.ttl.value())};
 }
 
 void LeaseRenewer::start(Done done) {
@@ -113,13 +114,14 @@ void LeaseRenewer::on_ended(const std::string& why) {
 }
 
 // A hold that reaches its maximum time is left to expire. A release would end it without its lock delay.
+// So is one whose work could not be stopped.
 void LeaseRenewer::on_script_end(const CommandEnd& end) {
   is_ending_ = true;
   timer_->cancel();
-  if (end.over_max) return close_session(driver_, done_);
+  if (end.over_max || end.has_survivors) return close_session(driver_, done_);
   release_entry(
       driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); },
-      !outcome_of(end).has_succeeded());
+      !outcome_of(end).has_succeeded(), config_.record);
 }
 
 // Once the script has got SIGTERM, it is killed whatever happens to the hold.

@@ -26,6 +26,7 @@ class LeaseRenewer {
     bool kills = false;  // the script if the lock is lost
     OnNotice on_notice;
     std::function<void(Instant deadline)> on_renewed = {};  // may be empty
+    std::optional<lock::EndedEntry> record = {};            // See lock::Release.
   };
 
   // `script` is running already. It reports its exit when none of its work is left.

@@ -32,7 +32,7 @@ JobResult::Kind job_result_of(const client::Outcome& outcome) {
 }  // namespace
 
 Lease OnceRun::lease() const {
-  return lease_of(driver_, config_.token, config_.ends_by);
+  return lease_of(driver_, config_.name, config_.token, config_.ttl, config_.ends_by);
 }
 
 void OnceRun::skip(Done done) {
@@ -53,7 +53,7 @@ void OnceRun::conclude(const CommandOutcome& outcome, JobOutput output, OnResult
     done_({.kind = JobResult::Kind::no_result,
            .lets_catch_up_continue = continues && !outcome_.is_session_gone});
   };
-  if (outcome.is_lock_lost() && outcome.is_session_gone) return without_result();
+  if (outcome.is_lock_lost() && (outcome.is_session_gone || outcome.has_survivors)) return without_result();
   switch (outcome.kind) {
     case Kind::not_started:
       return leave(lock::RunStop{lock::StopReason::not_started, outcome.code}, without_result);

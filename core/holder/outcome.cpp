@@ -23,7 +23,7 @@ std::string warning_about(const CommandEnd& end) {
 CommandOutcome outcome_of(const CommandEnd& end) {
   using enum CommandOutcome::Kind;
   const auto outcome = [&](CommandOutcome::Kind kind, int code, int signal = 0) {
-    return CommandOutcome{kind, code, signal, warning_about(end), end.session_expired};
+    return CommandOutcome{kind, code, signal, warning_about(end), end.session_expired, end.has_survivors};
   };
   const Exit& exit = end.exit;
   if (end.exec_error != 0) return outcome(not_started, code_of_exec_error(end.exec_error));

@@ -17,7 +17,8 @@ struct CommandEnd {
   bool lost = false;      // The lock ended, or may have ended, before the command did.
   bool over_max = false;  // It was lost because the maximum hold time was reached.
   bool session_expired = false;
-  bool interrupted = false;  // A signal that usually ends a command came before its exit.
+  bool has_survivors = false;  // The lease has ended the wait for processes that cannot be stopped.
+  bool interrupted = false;    // A signal that usually ends a command came before its exit.
   bool was_stopped = false;  // That signal was SIGTERM or SIGINT, or a signal has interrupted the leftovers.
   // These apply if lockctl passes the output on.
   bool is_output_unread = false;  // A signal has ended the wait for it.
@@ -41,9 +42,12 @@ struct CommandOutcome {
   int signal = 0;            // If this is set, `code` is 128 plus it.
   std::string warning = {};  // for every reader of the result
   bool is_session_gone = false;
+  bool has_survivors = false;  // The lock was lost, and some of its work could not be stopped.
 
   bool has_succeeded() const { return kind == Kind::succeeded; }
   bool is_lock_lost() const { return kind == Kind::lost || kind == Kind::overlong; }
+  // Work that the command has started elsewhere, as through ssh, may then continue.
+  bool was_stopped() const { return is_lock_lost() || kind == Kind::interrupted || kind == Kind::crashed; }
 };
 
 CommandOutcome outcome_of(const CommandEnd& end);

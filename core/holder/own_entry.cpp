@@ -48,18 +48,19 @@ class HoldSearch {
   std::optional<client::Outcome> result_;
 };
 
-// An entry whose release is under way counts as ended, so that a second release means the next one.
+// For its own shell, an entry whose release is under way has ended, so a second release means the next one.
 client::Outcome without_released(const Shell& shell, const std::string& name, lock::Token token,
                                  const lock::EntryList& listed) {
   lock::EntryList list{.ended = listed.ended, .token = token};
   for (const auto& entry : listed.entries) {
-    if (shell.is_being_released({name, token, entry})) {
+    if (shell.kinship_of(entry.origin).to_acquirer != Kinship::kUnrelated &&
+        shell.is_being_released({name, token, entry})) {
       list.ended.push_back({entry.origin, lock::EntryEnd::released});
     } else {
       list.entries.push_back(entry);
     }
   }
-  return list.entries.empty() && !listed.entries.empty() ? lock::Reply(lock::NotHeld{}) : lock::Reply(list);
+  return lock::Reply(list);
 }
 
 }  // namespace

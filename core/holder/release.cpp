@@ -27,18 +27,51 @@ base::Task<ReleaseResult> break_from_outside(Shell& shell, NamedEntry entry) {
   co_return ReleaseResult{ReleaseKind::broken, result, entry.token, entry};
 }
 
+// The servers learn of the release at once, so that the entry ends even if this machine does not report back.
+// A broken hold has no entry to renew, only its block.
+base::Task<ReleaseResult> release_after_work(Shell& shell, NamedEntry entry) {
+  lock::Renew renewal{.name = entry.name,
+                      .token = entry.token,
+                      .ttl = kLeaseOfReleased,
+                      .entry = entry.id(),
+                      .is_released = true};
+  client::Question request = lock::Operation(renewal);
+  auto outcome = co_await shell.ask(request);
+  if (reply_as<lock::NotHeld>(outcome)) {
+    renewal.is_released = false;
+    renewal.is_stopping = true;
+    request = lock::Operation(renewal);
+    outcome = co_await shell.ask(request);
+  }
+  const auto* renewed = reply_as<lock::Renewed>(outcome);
+  if (renewed == nullptr) co_return ReleaseResult{ReleaseKind::sent, outcome, entry.token, entry};
+  ReleaseResult result{ReleaseKind::deferred, lock::Reply(lock::Released{}), entry.token, entry,
+                       renewed->lease};
+  if (!shell.dismiss_renewer(entry))
+    result = {ReleaseKind::sent, lock::Reply(lock::NotHeld{}), entry.token, entry};
+  co_return result;
+}
+
 base::Task<ReleaseResult> release_chosen(Shell& shell, const ReleaseOptions& options,
                                          const lock::EntryList& list, NamedEntry entry) {
-  ReleaseResult result{ReleaseKind::sent, lock::Reply(lock::Released{}), entry.token, entry};
+  ReleaseResult result{ReleaseKind::kept, lock::Reply(lock::Released{}), entry.token, entry};
   if (!options.is_immediate) {
     if (shell.kinship_of(entry.entry.origin).is_outside) co_return co_await break_from_outside(shell, entry);
-    if (is_ambiguous(shell, list, entry.entry)) {
-      result.kind = ReleaseKind::kept;
-    } else if (shell.has_work(entry)) {
-      result.kind = ReleaseKind::deferred;
-    }
+    if (is_ambiguous(shell, list, entry.entry)) co_return result;
+    if (shell.has_work(entry)) co_return co_await release_after_work(shell, entry);
   }
-  if (result.kind == ReleaseKind::sent) result.outcome = co_await end_entry(shell, entry);
+  result.kind = ReleaseKind::sent;
+  result.outcome = lock::Reply(lock::NotHeld{});
+  // The script has said that its work is done, so it needs no protection even if the request then fails.
+  if (!shell.dismiss_renewer(entry)) co_return result;
+  const lock::EndedEntry record{entry.entry.origin, lock::EntryEnd::released};
+  const client::Question request = lock::Operation(lock::Release{.name = entry.name,
+                                                                 .token = entry.token,
+                                                                 .entry = entry.id(),
+                                                                 .has_failed = options.is_canceled,
+                                                                 .record = record,
+                                                                 .was_stopped = options.is_canceled});
+  result.outcome = co_await shell.ask(request);
   co_return result;
 }
 
@@ -72,9 +105,10 @@ base::Task<ReleaseResult> release(Shell& shell, ReleaseOptions options) {
     const auto listed = co_await listing;
     const auto* list = reply_as<lock::EntryList>(listed);
     if (list != nullptr) token = list->token;
-    if (!token || !has_reply(listed) || reply_as<lock::NotHeld>(listed))
-      co_return ReleaseResult{ReleaseKind::sent, listed, token};
+    if (!token || !has_reply(listed)) co_return ReleaseResult{ReleaseKind::sent, listed, token};
     if (list == nullptr) co_return co_await release_unlisted(shell, name, token);
+    if (list->entries.empty())
+      co_return ReleaseResult{ReleaseKind::sent, lock::Reply(lock::NotHeld{}), token};
     const auto choice = choose_entry(shell, *list);
     if (const auto* code = base::get_if<lock::Code>(&choice)) {
       if (*code == lock::Code::release_of_attached) co_return co_await release_unlisted(shell, name, token);
@@ -84,15 +118,6 @@ base::Task<ReleaseResult> release(Shell& shell, ReleaseOptions options) {
     auto result = co_await release_chosen(shell, options, *list, entry);
     if (!reply_as<lock::NotHeld>(result.outcome) || std::exchange(missed, entry) == entry) co_return result;
   }
-}
-
-// The script has said that its work is done, so it needs no protection even if the request then fails.
-base::Task<client::Outcome> end_entry(Shell& shell, NamedEntry entry) {
-  if (!shell.dismiss_renewer(entry)) co_return lock::Reply(lock::NotHeld{});
-  const lock::EndedEntry record{entry.entry.origin, lock::EntryEnd::released};
-  const client::Question request = lock::Operation(
-      lock::Release{.name = entry.name, .token = entry.token, .entry = entry.id(), .record = record});
-  co_return co_await shell.ask(request);
 }
 
 }  // namespace holder

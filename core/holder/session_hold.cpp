@@ -13,19 +13,22 @@ Release failure_of(const client::Outcome& outcome) {
 
 }  // namespace
 
-Lease lease_of(client::Driver& driver, lock::Token token, std::optional<lock::LogTime> ends_by) {
+Lease lease_of(client::Driver& driver, const std::string& name, lock::Token token, Duration ttl,
+               std::optional<lock::LogTime> ends_by) {
   const auto deadline = [&driver, token, ends_by] { return driver.hold_deadline(token, ends_by); };
   const auto is_at_max_hold = [&driver, token, deadline] {
     return deadline() < driver.hold_deadline(token, std::nullopt);
   };
-  return {deadline, is_at_max_hold, [&driver, token](Lease::OnTaken taken) {
+  return {deadline, is_at_max_hold,
+          [&driver, token](Lease::OnTaken taken) {
             if (!taken) return driver.on_lost(nullptr);
             // A renewal may have overtaken the grant.
             if (const auto* loss = driver.protocol().loss_of(token)) taken(loss->why);
             driver.on_lost([token, taken = std::move(taken)](lock::Token lost, const std::string& why) {
               if (lost == token) taken(why);
             });
-          }};
+          },
+          work_reporter(driver, name, token, ttl)};
 }
 
 KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver,
@@ -40,8 +43,9 @@ KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver
 void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome, Instant now,
                   std::function<void(Release)> done) {
   // A hold that reaches its maximum time is left to expire. A release would end it cleanly, without its lock
-  // delay.
-  if (outcome.is_session_gone || outcome.kind == CommandOutcome::Kind::overlong) return done(Release::done);
+  // delay. So is one whose work could not be stopped.
+  if (outcome.is_session_gone || outcome.kind == CommandOutcome::Kind::overlong || outcome.has_survivors)
+    return done(Release::done);
   struct Pending {
     std::function<void(Release)> done;
     int calls = 2;
@@ -60,6 +64,7 @@ void release_hold(client::Driver& driver, const Grant& grant, const CommandOutco
     within = std::min(within, *ends - now);
   auto leave = grant.leave();
   leave.has_failed = !outcome.has_succeeded();
+  leave.was_stopped = outcome.was_stopped();
   // CloseSession is pipelined after the release, so that both take one round trip.
   if (!leave.has_failed) {
     driver.begin(lock::Operation(leave), kCleanupTimeout, on_finished);

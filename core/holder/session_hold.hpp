@@ -9,7 +9,8 @@
 namespace holder {
 
 // The driver must outlive the result.
-Lease lease_of(client::Driver& driver, lock::Token token, std::optional<lock::LogTime> ends_by);
+Lease lease_of(client::Driver& driver, const std::string& name, lock::Token token, Duration ttl,
+               std::optional<lock::LogTime> ends_by);
 
 // An outer hold may end before the maximum hold time of this request, so the grace period must fit into the
 // remaining time.

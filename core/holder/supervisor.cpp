@@ -97,6 +97,7 @@ void Supervisor::on_taken(const std::string& why) {
   if (!sent_deadline_) return;
   is_taken_ = true;
   const auto now = loop_.now();
+  if (lease_.report_work) next_report_ = now;
   const auto latest = config_.plan.at(*sent_deadline_).kill_at;
   command_.set_kill_times({now, std::min(now + config_.plan.kill_after, latest)});
 }
@@ -104,10 +105,20 @@ void Supervisor::on_taken(const std::string& why) {
 void Supervisor::watch_lease() {
   check_lease();
   if (is_over_) return;
+  if (loop_.now() >= next_report_) report_work();
   timer_->start(until_next_check(), [this] {
     watch_lease();
     finish_if_over();
   });
+}
+
+// Any other reply means that the block has ended, or that the cluster cannot extend it.
+void Supervisor::report_work() {
+  next_report_ = base::kNever;
+  lease_.report_work(lifeline_.guard([this, begun = loop_.now()](const client::Finished& finished) {
+    blocked_until_ = std::max(blocked_until_, finished.holds_until.value_or(Instant()));
+    if (finished.holds_until || !has_reply(finished.outcome)) next_report_ = begun + config_.ttl / 3;
+  }));
 }
 
 void Supervisor::check_lease() {
@@ -137,7 +148,8 @@ Duration Supervisor::until_next_check() const {
 }
 
 Instant Supervisor::next_backstop() const {
-  const auto [term_at, kill_at] = config_.plan.at(*sent_deadline_);
+  const auto deadline = waits_for_stuck_ ? std::max(*sent_deadline_, blocked_until_) : *sent_deadline_;
+  const auto [term_at, kill_at] = config_.plan.at(deadline);
   if (guard_acts_) return kill_at + config_.plan.margin / 4;
   return is_terminated_ ? kill_at : term_at + config_.plan.kill_after / 4;
 }
@@ -198,7 +210,9 @@ void Supervisor::kill_without_guard() {
   if (is_unreported && sent_deadline_ && loop_.now() >= config_.plan.at(*sent_deadline_).kill_at)
     on_out_of_time(KillStage::kill);
   if (!end_.lost && !is_wait_cut_) notify_({Notice::Kind::guard_killed});
-  set_exit(command_.kill_directly());
+  const auto exit = command_.kill_directly();
+  end_.has_survivors = end_.lost && exit.not_permitted + exit.stuck > 0;
+  set_exit(exit);
 }
 
 // If the watchdog or this object has killed the leftovers, `exit` knows neither them nor the command.

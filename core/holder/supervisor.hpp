@@ -42,6 +42,7 @@ class Supervisor {
   void stop_watching();
   void on_taken(const std::string& why);
   void watch_lease();
+  void report_work();
   void check_lease();
   bool is_at_max_hold() const { return lease_.is_at_max_hold && lease_.is_at_max_hold(); }
   Duration until_next_check() const;
@@ -63,6 +64,8 @@ class Supervisor {
   std::unique_ptr<client::Timer> timer_;
   std::optional<LeaseWatch> warnings_;    // only with `warn_when_lost`
   std::optional<Instant> sent_deadline_;  // the last one that the guard was given
+  Instant next_report_ = base::kNever;    // of work under a broken hold
+  Instant blocked_until_;                 // by those reports
   CommandEnd end_;
   std::optional<Lingering> lingering_;
   bool is_wait_cut_ = false;    // The maximum hold time has ended the wait for leftovers.

@@ -32,7 +32,7 @@ inputs:
   max-hold:
     description: End the hold this long after the grant
   lock-delay:
-    description: Block the lock this long after the lease expires or `max-hold` is reached
+    description: Block the lock this long after a cancel, a break, an expiry or `max-hold`
   note:
     description: Text that waiters see after the link to this run. The default names the workflow and the job.
   bundle:
@@ -52,6 +52,9 @@ inputs:
   lockctl:
     description: The lockctl program, as a path or a name on PATH
     default: lockctl
+  job-status:
+    description: Tells the post step whether the job was canceled. Leave it unset.
+    default: ${{ job.status }}
 
 outputs:
   token:

@@ -131,9 +131,7 @@ export function startLockctl(client, args, stdout = "pipe", variables = {}) {
   return {child, result};
 }
 
-/** @param {"check" | "release"} subcommand @param {Grant} grant */
-export function runOn(subcommand, {client, names, token}) {
-  // The post step has stopped the work itself, and is no part of the process of `--while-pid`.
-  const flags = subcommand === "release" ? ["--now"] : [];
+/** @param {"check" | "release" | "renew"} subcommand @param {Grant} grant @param {string[]} flags */
+export function runOn(subcommand, {client, names, token}, flags = []) {
   return startLockctl(client, ["--quiet", subcommand, ...flags, `--token=${token}`, names[0]]).result;
 }

@@ -25,7 +25,7 @@ runStep(async () => {
   saveState("job", job);
   saveState("ending", earlier ? "leave" : !hasOwner ? "release" : isTrue("release") ? "release for owner" : "keep");
   // The monitor checks the lock of an owner itself. Otherwise lockctl sends it SIGTERM when the lock is at risk.
-  const monitor = startMonitor({directory, job, stopsJob, hasOwner}, hasOwner ? environmentOf(client) : {});
+  const monitor = startMonitor({directory, job, stopsJob, hasOwner}, environmentOf(client));
   saveState("monitor", monitor);
   const renewal = hasOwner ? [] : [`--while-pid=${monitor.pid}`, `--on-lost=${stopsJob ? "kill" : "warn"}`];
   const {child, result} = startLockctl(client, ["--verbose", "acquire", ...renewal, ...request], descriptor,

@@ -1,5 +1,6 @@
 // Stands for the job towards lockctl, and stops the running step when the lock is at risk. It then lets the lease
-// expire, as it does if the runner dies. A release would be too early, because a step may still be running.
+// expire, as it does if the runner dies, or keeps a broken lock blocked until the post step. A release would be too
+// early, because a step may still be running.
 import {existsSync} from "node:fs";
 import {markStopped, readGrant} from "./grants.mjs";
 import {stopSteps} from "./leftovers.mjs";
@@ -28,11 +29,25 @@ async function mayBeHeld() {
 }
 
 const isJobRunning = () => !runner || isRunning(runner);
+
+/**
+ * Steps with `if: failure()` or `always()` still run. The release of the post step ends the block, and this loop.
+ * @param {Grant} grant
+ */
+async function keepBlocked(grant) {
+  const ttlMs = grant.ttl_ms;
+  const isOver = () => runner ? !isRunning(runner) : !existsSync(directory);
+  if (!ttlMs) return;
+  while ((await runOn("renew", grant, ["--stopping", `--ttl=${ttlMs}ms`])).code !== kNotHeld &&
+    !await waitUntil(isOver, ttlMs / 3));
+}
+
 while (!await waitUntil(() => isAtRisk || !isJobRunning(), kCheckIntervalMs) && await mayBeHeld());
 // This also keeps lockctl from killing the monitor, which may have to wait for the next step.
 killRenewers(directory);
 const grant = readGrant(directory);
 if (stopsJob && grant && markStopped(directory)) {
   const graceMs = Math.min(kGraceMs, (grant.ttl_ms || Infinity) * kGraceShare);
-  await stopSteps(job, stepParent, graceMs, () => isJobRunning() && existsSync(directory));
+  await Promise.all([keepBlocked(grant),
+    stopSteps(job, stepParent, graceMs, () => isJobRunning() && existsSync(directory))]);
 }

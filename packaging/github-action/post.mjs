@@ -6,7 +6,7 @@ import {stopLeftovers} from "./leftovers.mjs";
 import {kNotHeld, objectsIn, restoreVariables, runOn, startLockctl} from "./lockctl.mjs";
 import {send, stop, waitUntil} from "./processes.mjs";
 import {killRenewers, renewersOf} from "./renewers.mjs";
-import {log, runStep, savedState, warn} from "./runner.mjs";
+import {input, log, runStep, savedState, warn} from "./runner.mjs";
 
 // lockctl needs this long to leave the wait queue, or to release, only if no server replies.
 const kWithdrawalMs = 10_000;
@@ -56,8 +56,9 @@ async function leave(directory) {
  * @param {string} directory @param {Grant} grant
  * @param {boolean} wasUsed is true if later steps have run under the lock.
  * @param {boolean} isStopped is true if the monitor has stopped the job.
+ * @param {boolean} isCanceled
  */
-async function release(directory, grant, wasUsed, isStopped) {
+async function release(directory, grant, wasUsed, isStopped, isCanceled) {
   const title = grant.names.join(",");
   const ending = savedState("ending");
   const remaining = wasUsed ? await stopWork(grant) : [];
@@ -67,9 +68,11 @@ async function release(directory, grant, wasUsed, isStopped) {
     if (problem) throw new Error(problem);
     return log(`${title} stays held by its owner`);
   }
+  // This step has stopped the work itself, and is no part of the process of `--while-pid`.
+  const flags = ["--now", ...wasUsed && (isStopped || isCanceled) ? ["--canceled"] : []];
   // A broken lock is released too, because it stays blocked until its holder confirms that it has stopped.
   const released = remaining.length > 0 ? {code: null, problem: `cannot stop ${listOf(remaining)}`} :
-    ending === "leave" ? await leave(directory) : await runOn("release", grant);
+    ending === "leave" ? await leave(directory) : await runOn("release", grant, flags);
   if (problem) throw new Error(problem);
   if (released.code !== 0 && ending === "release for owner")
     throw new Error(`cannot release ${title}, which stays held by its owner: ${released.problem}`);
@@ -81,6 +84,7 @@ async function release(directory, grant, wasUsed, isStopped) {
 runStep(async () => {
   const directory = savedState("directory");
   if (!directory) return;
+  const isCanceled = input("job-status") === "cancelled";
   restoreVariables();
   // The signal of a cancellation does not reach a step in a container, so lockctl can still be waiting.
   const waiter = savedState("waiter");
@@ -91,7 +95,7 @@ runStep(async () => {
   // The monitor may be creating a file.
   rmSync(directory, {recursive: true, force: true, maxRetries: 1});
   try {
-    if (grant) await release(directory, grant, used !== null, isStopped);
+    if (grant) await release(directory, grant, used !== null, isStopped, isCanceled);
   } finally {
     killRenewers(directory);
   }

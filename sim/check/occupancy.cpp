@@ -23,6 +23,7 @@ struct HoldEnd {
   bool has_delay = false;
   bool has_maximum = false;
   bool has_retry_delay = false;
+  bool was_stopped = false;
 
   void learn(const Operation& operation);
   std::int64_t free_by() const;
@@ -38,6 +39,7 @@ void HoldEnd::learn(const Operation& operation) {
     has_retry_delay |= once && once->retry_delay_ms > 0;
     return;
   }
+  was_stopped |= ends_stopped_work(operation.op);
   if (has_failed(operation) || outcome<StaleToken>(operation)) return;
   const auto* breaks = get_if<Break>(&operation.op);
   broken |= breaks && !breaks->now;
@@ -56,6 +58,7 @@ void HoldEnd::learn(const Operation& operation) {
 // A leave does not prove that a block is over, because lockctl also records one for a hold that had ended.
 std::int64_t HoldEnd::free_by() const {
   if (has_retry_delay) return kNever;
+  if (has_delay && was_stopped) return removed;
   if (reentered) return left >= granted && !broken && !has_delay ? std::min(removed, last_left) : removed;
   const bool may_be_blocked = broken || (has_delay && has_maximum);
   return std::min({removed, released, may_be_blocked ? kNever : first_left});

@@ -151,6 +151,7 @@ void HoldTracker::on_reply(const PendingCall& call, const client::Finished& fini
     // A hold may exist without the one entry that a request names.
     if (!release->entry) named = held_as(release->name, release->token);
   } else if (const auto* renew = base::get_if<lock::Renew>(operation)) {
+    if (renew->is_stopping) return;
     if (!is_over) return on_renewed(call, *renew, finished.holds_until);
     if (!renew->entry) named = held_as(renew->name, renew->token);
   } else if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) {

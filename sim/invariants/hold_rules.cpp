@@ -103,6 +103,18 @@ bool may_end_on_request(const Transition& step, Token token, const Hold& hold, c
   return leave != nullptr && is_own && leave->acquire == entry.acquire;
 }
 
+// Returns whether the request of the step says that the work under this entry was canceled or stopped.
+bool is_reported_as_stopped(const Transition& step, Token token, const HoldEntry& entry) {
+  if (step.before.level() < base::kLevelSeventh) return false;
+  if (const auto* release = executed_on<lock::Release>(step, token)) {
+    return release->was_stopped && !release->sets_marks &&
+           release->entry == lock::DetachedEntry{entry.session, entry.acquire};
+  }
+  const auto* leave = step.executed<lock::Leave>();
+  return leave != nullptr && leave->was_stopped && step.request()->session == entry.session &&
+         leave->acquire == entry.acquire;
+}
+
 // Returns the time before which the hold keeps its names from others, even if all its entries are released.
 LogTime delayed_until(const lock::Machine& machine, Token token) {
   if (const auto* hold = row_of(machine.holds(), token)) return hold->owed_until.value_or(LogTime());
@@ -202,6 +214,13 @@ Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const H
   if (hold.owed_until > step.after.stamp() && kept.locks != hold.locks &&
       !executed_on<lock::Downgrade>(step, token))
     return describe("wrong_lock_delay", token, "gives up a name or a mode during its lock delay");
+  if (const auto* renew = executed_on<lock::Renew>(step, token);
+      renew && renew->is_released && renew->entry && !renew->is_stopping && step.reply<lock::Renewed>() &&
+      step.before.level() >= base::kLevelSeventh) {
+    const auto* entry = find_entry(&kept, renew->entry->session, renew->entry->acquire);
+    if (entry == nullptr || entry->is_endless || entry->terms.owner.size() != 0 || !kept.detached_end)
+      return describe("wrong_lease", token, "keeps a released entry without a lease, or for its owner");
+  }
   if (!hold.detached_end || !kept.detached_end) return std::nullopt;
   std::optional<lock::Millis> requested;
   if (const auto* renew = executed_on<lock::Renew>(step, token); renew && step.reply<lock::Renewed>()) {
@@ -271,7 +290,8 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
                       "keeps an entry beyond its lease, session or maximum hold time");
     if (due == Ending::none && is_gone(entry) && !may_end_on_request(step, token, hold, entry, ended))
       return describe("entry_lost", token, "loses an entry that has neither expired nor been released");
-    if (due == Ending::unclean && hold.lock_delay > lock::Millis(0) && !hold.is_run())
+    const bool is_stopped = is_gone(entry) && is_reported_as_stopped(step, token, entry);
+    if ((due == Ending::unclean || is_stopped) && hold.lock_delay > lock::Millis(0) && !hold.is_run())
       delay = step.after.stamp() + hold.lock_delay;
   }
   if (kept == nullptr && hold.is_run() && hold.lock_delay > lock::Millis(0) &&
@@ -281,7 +301,8 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
   return kept == nullptr ? judge_break(step, token, hold) : judge_lease(step, token, hold, *kept);
 }
 
-// The lock delay of a broken hold follows only if an entry has not confirmed the break in time.
+// The lock delay of a broken hold follows if its work was stopped, or if an entry has not confirmed the break
+// in time.
 Wrong judge_block(const Transition& step, Token token, const lock::Block& block) {
   LogTime delay = delayed_until(step.before, token);
   // The block is extended for a client that may not have been told of the break.
@@ -289,6 +310,14 @@ Wrong judge_block(const Transition& step, Token token, const lock::Block& block)
   const bool is_extended = kept != nullptr && kept->confirmable;
   const bool is_unconfirmed = !block.entries.empty() && block.until <= step.after.stamp() && !is_extended;
   if (step.command == nullptr && is_unconfirmed) delay = std::max(delay, block.until + block.lock_delay);
+  for (const HoldEntry& entry : block.entries) {
+    const bool remains = kept != nullptr && std::ranges::count(kept->entries, entry) > 0;
+    if (!remains && block.lock_delay > lock::Millis(0) && is_reported_as_stopped(step, token, entry))
+      delay = step.after.stamp() + block.lock_delay;
+  }
+  const auto* renewed = executed_on<lock::Renew>(step, token) ? step.reply<lock::Renewed>() : nullptr;
+  if (renewed != nullptr && (!is_extended || kept->until != std::max(block.until, renewed->lease.end)))
+    return describe("break_too_short", token, "reports work, but its block does not last as the reply says");
   return judge_lock_delay(step, token, delay);
 }
 

@@ -208,7 +208,8 @@ void Permissions::follow(const lock::Command& command, const lock::Reply& reply,
                   [&](const lock::Sequenced& c) {
                     adopt(c.session, c.by);
                     const auto* renew = base::get_if<lock::Renew>(&c.operation);
-                    if (!renew || !base::holds_alternative<lock::Renewed>(reply)) return;
+                    if (!renew || renew->is_stopping || !base::holds_alternative<lock::Renewed>(reply))
+                      return;
                     auto& owner = tokens_[renew->token];
                     if (owner.empty()) owner = owner_of(c.session);
                   },

@@ -40,6 +40,8 @@ std::optional<BrokenPromise> check_run_outcome(const Attempt& attempt, const Cal
   const auto* write = calls.request<lock::SetStatus>();
   const auto* leave = calls.request<lock::Leave>();
   if (auto broken = write ? check_status(attempt, *write) : std::nullopt) return broken;
+  if (leave && !leave->was_stopped && attempt.processes && attempt.processes->was_stopped())
+    return wrong_outcome("releases the lock of a stopped command without its lock delay");
   if (attempt.has_succeeded() && !attempt.is_interrupted) {
     const bool is_recorded = !attempt.writes_status || calls.reply<lock::SetStatus, lock::StatusSet>();
     if (!leave || !leave->has_failed || !attempt.is_undisturbed() || !is_recorded) return std::nullopt;

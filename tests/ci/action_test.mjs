@@ -104,6 +104,25 @@ describe("The action", {concurrency: 3, timeout: 840_000}, () => {
     await server.assertFree("newest");
   });
 
+  it("keeps a broken lock blocked for the steps that follow a failure", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "failure-steps", ttl: "3s"}));
+    const work = await job.run();
+    await server.lockctl("break", "failure-steps", `--token=${step.outputs().token}`, "--reason=test");
+    await hasEnded(work);
+    await failsWithOneError(newJob().use({name: "failure-steps", wait: "6s"}), /not acquired/);
+    await fails(step.post(), /was lost during the job/);
+    await server.assertFree("failure-steps");
+  });
+
+  it("lets the lock delay follow only a canceled job", async () => {
+    const inputs = {name: "delayed", "lock-delay": "10m"};
+    await succeeds((await succeeds(newJob().use({...inputs, "job-status": "failure"}))).post());
+    await server.assertFree("delayed");
+    await succeeds((await succeeds(newJob().use({...inputs, "job-status": "cancelled"}))).post());
+    assert((await server.status("delayed")).blocked_for_ms > 500_000);
+  });
+
   const stoppedJobs = {"a job": {}, "a job without a tracking id": {RUNNER_TRACKING_ID: undefined}};
   for (const [kind, env] of Object.entries(stoppedJobs)) {
     it(`stops the running step of ${kind} that has lost its lock, and nothing else`, async () => {
@@ -340,7 +359,7 @@ describe("The action", {concurrency: 3, timeout: 840_000}, () => {
     await failsWithOneError(later().use({name: "inherited", wait: "0"}), /not acquired/);
     dead.killOrphans();
     assert(await holderOf("inherited"));
-    await server.lockctl("release", "inherited", `--token=${held.outputs().token}`);
+    await server.lockctl("release", "--now", "inherited", `--token=${held.outputs().token}`);
     await succeeds(later().use({name: "inherited", wait: "0"}));
   });
 

@@ -49,7 +49,7 @@ TEST_F(LockctlRed, RunsUnderAllClustersAndUnderTwoButNotUnderOne) {
   EXPECT_EQ(two.out, "ran\n");
   clusters_[0].kill();
   const auto one = start(run({"-t", "9s", "-w", "3s", "red"}, "echo ran"))->wait();
-  EXPECT_EQ(one.code, 124) << one.err;
+  EXPECT_EQ(one.code, 125) << one.err;
   EXPECT_EQ(one.out, "");
   EXPECT_NE(one.err.find("of 3 clusters granted it, 2 are needed"), std::string::npos) << one.err;
 }

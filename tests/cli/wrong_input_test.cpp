@@ -29,13 +29,13 @@ class WrongInput : public testing::Test {
   void write(const std::string& name, const std::string& text) { std::ofstream(place_ / name) << text; }
 
   // `line`: a regular expression (POSIX, extended).
-  void expect(const std::string& command, const std::string& line, int code) {
+  void expect(const std::string& command, const std::string& line, int code, int lines = 1) {
     std::istringstream in(command);
     std::vector<std::string> words;
     for (std::string word; in >> word;) words.push_back(word);
-    expect(std::move(words), line, code);
+    expect(std::move(words), line, code, lines);
   }
-  void expect(std::vector<std::string> words, const std::string& line, int code) {
+  void expect(std::vector<std::string> words, const std::string& line, int code, int lines = 1) {
     std::string shown;
     for (const auto& word : words) shown += (shown.empty() ? "$ " : " ") + word;
     SCOPED_TRACE(shown);
@@ -43,7 +43,7 @@ class WrongInput : public testing::Test {
     world::Running running(std::move(words), {{"LOCKD_ENDPOINTS", ""}}, place_.string());
     const auto end = running.wait();
     EXPECT_EQ(end.code, code) << end.err;
-    EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;
+    EXPECT_EQ(std::ranges::count(end.err, '\n'), lines) << end.err;
     EXPECT_THAT(end.err, ContainsRegex(line));
     EXPECT_EQ(end.out, "");
   }
@@ -176,7 +176,7 @@ TEST_F(WrongInput, OfAClusterThatIsNotThere) {
   const std::string line = "no server was reached within .*: tried " + one + " .Connection refused., " + two;
   expect(nobody + "run x -- true", line, 125);
   expect(nobody + "acquire x", line, 125);
-  expect(nobody + "release x --token 4", line, 124);
+  expect(nobody + "release x --token 4", line + ".*x may stay held", 124, 2);
   expect(nobody + "check x --token 4", line, 124);
   expect(nobody + "status x", line, 124);
   expect(nobody + "status x --set done", line, 124);

@@ -152,9 +152,9 @@ TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
 }
 
 TEST(PlainScripts, KeepTheirLockWhileTheyAreCutOff) {
-  const auto result =
-      play_script("lockctl acquire a; sleep 90; lockctl release a",
-                  R"({"at": "5s", "select": "holder:a", "for": "70s", "do": "partition", "shape": "isolate"}, )");
+  const auto result = play_script(
+      "lockctl acquire a; sleep 90; lockctl release a",
+      R"({"at": "5s", "select": "holder:a", "for": "70s", "do": "partition", "shape": "isolate"}, )");
   EXPECT_EQ(verdict_of(result), "pass");
   EXPECT_EQ(json(exits_of(result)), json::parse(R"({"0": 2})"));
   EXPECT_NEAR(static_cast<double>(result.figures.at("longest_wait")), 89'000, 1000);

@@ -15,7 +15,7 @@
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/process/process_names.hpp"
+#include "cli/lockctl/work/process_names.hpp"
 
 namespace lockctl {
 namespace {

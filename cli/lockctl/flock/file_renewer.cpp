@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/flock/file_holders.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
+#include "cli/lockctl/work/file_holders.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/random.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"
@@ -105,11 +105,12 @@ class FileFollower {
   static constexpr std::size_t kWaitingMax = 256;
   static constexpr std::chrono::seconds kKeepersPauseMin{1}, kKeepersPauseMax{30};
 
-  // Each search reads the descriptors of all processes, so they become rare.
+  // If no holder is known, each search reads the descriptors of all processes, so they become rare.
   void name_keepers_later() {
     keepers_timer_->start(keepers_pause_, [this] {
       if (has_exited(hold_.script)) {
-        if (const auto text = describe_processes(holders_.work()); !text.empty()) renewer_.set_kept_for(text);
+        if (const auto text = describe_processes(holders_.list_now()); !text.empty())
+          renewer_.set_kept_for(text);
         keepers_pause_ = std::min<base::Duration>(2 * keepers_pause_, kKeepersPauseMax);
       }
       name_keepers_later();
@@ -185,11 +186,7 @@ std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
   });
   // Standard error may be the locked description, so the renewer must keep no copy.
   const ScriptStderr errors(::getpid(), /*keeps_file=*/false);
-  const auto on_unstoppable = [&](const FileHolders& work, const cli::Process& process) {
-    errors.print(work, "cannot stop process " + describe_processes({process}) +
-                           ": permission denied; it continues without " + hold.title);
-  };
-  FileHolders holders({mode, takers, probe, hold.is_parent ? ::getpid() : 0, channel[1], on_unstoppable});
+  FileHolders holders({mode, takers, probe, hold.is_parent ? ::getpid() : 0, channel[1]});
   const auto plan = holder::plan_for(hold.grant, net::now());
   const auto run = [&](RenewerWatchdog& watchdog) {
     FileFollower follower(hold, holders, errors, plan, watchdog);

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cli/lockctl/process/abstract_sockets.hpp"
-#include "cli/lockctl/process/file_lock.hpp"
+#include "cli/lockctl/work/file_lock.hpp"
 #include "core/holder/confirmation.hpp"
 
 namespace lockctl {

@@ -27,11 +27,11 @@
 #include "cli/lockctl/flock/flock_arguments.hpp"
 #include "cli/lockctl/flock/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/process/restart.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/public_command.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/detached_hold.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"
 #include "core/holder/verbs/lock_request.hpp"
@@ -212,6 +212,14 @@ class Flock {
   }
 
   Failure acquire() {
+    if (const auto kernel = check_kernel(); !kernel) return fail(kernel.failure(), failed_code());
+    script_ = find_script();
+    if (arguments_.kills && script_.pid == 1 && (arguments_.command.empty() || !arguments_.forks)) {
+      return fail(
+          "the lock would belong to the first process of a container, which no signal from inside can stop; "
+          "use `lockctl flock FILE COMMAND`, or accept that with --on-lost warn",
+          failed_code());
+    }
     auto endpoints = find_endpoints(global_);
     if (!endpoints) return fail(endpoints.failure(), failed_code());
     endpoints_ = std::move(endpoints).value();
@@ -220,7 +228,6 @@ class Flock {
     // flock is silent while it waits, and cron mails any output.
     if (!arguments_.is_verbose && (!stderr_is_terminal() || arguments_.wait == base::Duration(0)))
       process_.wait_quietly();
-    script_ = find_script();
     process_.act_for(script_.pid);
     const auto doing = describe_work();
     const auto settle_first = [this] { settle(); };

@@ -7,7 +7,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 
 namespace lockctl {
 

@@ -17,10 +17,10 @@
 #include "cli/common/spawn.hpp"
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
-#include "cli/lockctl/process/kill_tree.hpp"
-#include "cli/lockctl/process/process_names.hpp"
 #include "cli/lockctl/process/signal_witness.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
+#include "cli/lockctl/work/command_tree.hpp"
+#include "cli/lockctl/work/process_names.hpp"
 #include "core/base/overload.hpp"
 #include "net/os/clock.hpp"
 
@@ -34,7 +34,7 @@ constexpr base::Duration kNameLeftoversAfter = 1s;
 class Loop {
  public:
   Loop(const GuardConfig& config, int channel, int watchdog, int witness)
-      : config_(config), channel_(channel), watchdog_(watchdog), session_(::getsid(0)), origins_(witness) {}
+      : config_(config), channel_(channel), watchdog_(watchdog), origins_(witness) {}
 
   [[noreturn]] void run() {
     for (;;) {
@@ -104,7 +104,7 @@ class Loop {
       ::_exit(0);
     }
     pid_ = spawned.pid;
-    tree_.on_started(pid_);
+    tree_.set_command(pid_);
     send_to_watchdog();
     send(Started{pid_});
   }
@@ -180,17 +180,17 @@ class Loop {
 
   void command_ended(int status) {
     status_ = status;
+    tree_.set_command(0);
     // Without /proc, leftover processes cannot be found.
     childless_ = childless_ || cli::procfs() < 0;
     if (childless_) return;
-    tree_.on_command_reaped();
     exited_at_ = next_survey_ = net::now();
     if (WIFSIGNALED(status)) schedule_.on_killed(exited_at_);
     const auto exit = exit_of({status});
     if (schedule_.on_exit(exited_at_) == holder::Action::linger)
       return send(Lingering{exit.code, exit.signal});
     left_behind_.processes = tree_.describe().processes;
-    tree_.terminate();
+    tree_.terminate_by_mode();
   }
 
   bool is_lingering() const { return schedule_.stage() == holder::Stage::lingering; }
@@ -223,21 +223,17 @@ class Loop {
     if (!status_ || (was_lingering && schedule_.is_lock_at_risk())) send(OutOfTime{*due});
     if (was_lingering) left_behind_ = tree_.describe();
     if (due == KillStage::kill) return kill_all();
-    tree_.terminate();
+    tree_.terminate_by_mode();
   }
 
   void kill_all() {
     if (pid_ == 0) ::_exit(0);
-    KillTree tree{.command = status_ ? 0 : pid_, .session = session_};
-    // While the lock is still held, it is not released before these processes are gone.
-    if (status_) {
-      tree.on_stuck = [this](std::uint64_t processes) {
-        schedule_.clear();
-        send_to_watchdog();
-        send(Stuck{processes});
-      };
-    }
-    const auto killed = kill_everything_below_me(tree);
+    // The lock is neither released nor free before these processes are gone.
+    const auto killed = tree_.kill_all([this](std::uint64_t processes) {
+      schedule_.clear();
+      send_to_watchdog();
+      send(Stuck{processes});
+    });
     if (!status_) status_ = killed.status;
     finish(killed);
   }
@@ -258,14 +254,13 @@ class Loop {
 
   const GuardConfig& config_;
   int channel_;
-  int watchdog_;   // socket to the watchdog
-  pid_t session_;  // the session of lockctl's caller
+  int watchdog_;  // socket to the watchdog
   ChildSignals children_;
   DeadlineTimer timer_;
   pid_t pid_ = 0;
   holder::GuardSchedule schedule_{config_.plan.kill_after, config_.leftovers};
   SignalOrigins origins_;
-  CommandTree tree_{config_.kill_mode};
+  CommandTree tree_{{.reaper = ::getpid(), .session = ::getsid(0), .mode = config_.kill_mode}};
   bool childless_ = true;
   bool has_named_leftovers_ = false;
   std::optional<int> status_;

@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/lockctl/process/command_tree.hpp"
+#include "cli/lockctl/work/command_tree.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl::guard {

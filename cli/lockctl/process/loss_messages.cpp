@@ -39,8 +39,9 @@ std::string loss_message(const LossContext& context, const holder::Notice& notic
     case Kind::killed:
       return work + " did not exit after SIGTERM; sent SIGKILL";
     case Kind::stuck:
-      return "still holding " + lock + ": " + work + " has exited, but " + std::to_string(notice.processes) +
-             " of its processes did not exit after SIGKILL (blocked on a device or a file server)";
+      return "cannot stop " + std::to_string(notice.processes) + " of the processes of " + work +
+             " (another user's, or blocked on a device or a file server); " + lock +
+             " stays taken until they end, as long as the servers can be reached";
     case Kind::guard_killed:
       break;
   }

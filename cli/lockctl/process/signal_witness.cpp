@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/process/process_names.hpp"
+#include "cli/lockctl/work/process_names.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl::guard {

@@ -11,10 +11,10 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
-#include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
+#include "cli/lockctl/work/command_tree.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
 #include "net/client/event_loop.hpp"
@@ -85,15 +85,13 @@ class GuardedCommand : public holder::Command {
 
   void terminate_directly() override {
     guard_.wake();
-    const bool is_for_command_alone = guard_.kill_mode() == guard::KillMode::mixed && pid_ != 0;
-    if (const auto command = is_for_command_alone ? cli::find_process(pid_) : std::nullopt)
-      return signal_and_continue(*command, SIGTERM);
-    signal_tree(guard_.watchdog(), SIGTERM);
+    guard::CommandTree({guard_.watchdog(), ::getsid(0), pid_, guard_.kill_mode()}).terminate_by_mode();
   }
   // The descendants of a dead guard have been reparented to this process.
   holder::Exit kill_directly() override {
     const auto killed =
-        kill_everything_below_me({.command = pid_, .session = ::getsid(0), .strangers = guard_.strangers()});
+        guard::CommandTree({::getpid(), ::getsid(0), pid_, guard_.kill_mode(), guard_.strangers()})
+            .kill_all();
     return guard::exit_of({killed.status, {}, killed.not_permitted, killed.stuck});
   }
 
@@ -219,7 +217,8 @@ void print_supervisor_notice(const SupervisorConfig& config, const holder::Notic
   const auto max_hold = config.max_hold.count() > 0 ? std::optional(config.max_hold) : std::nullopt;
   const auto message = loss_message(
       {config.lock, "command", config.timing.ttl, max_hold, config.timing.warn_when_lost}, notice);
-  if (notice.kind == Kind::killed || notice.kind == Kind::stuck) return print_notice(config.quiet, message);
+  if (notice.kind == Kind::killed || notice.kind == Kind::stuck)
+    return print_notice(config.quiet && notice.kind == Kind::killed, message);
   print_error(message, notice.kind == Kind::guard_killed ? cli::kFailed : cli::kLost);
 }
 

@@ -12,7 +12,7 @@
 
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
-#include "cli/lockctl/process/kill_tree.hpp"
+#include "cli/lockctl/work/command_tree.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl::guard {
@@ -69,12 +69,11 @@ class Watchdog {
   }
 
   [[noreturn]] void kill_all(bool out_of_time) {
-    const auto killed = kill_everything_below_me({.command = guard_.command, .session = config_.session});
-    if (out_of_time) {
-      send_packet(config_.to_lockctl, encode(FromGuard(OutOfTime{KillStage::kill})));
-      send_packet(config_.to_lockctl,
-                  encode(FromGuard(Ended{killed.status, {}, killed.not_permitted, killed.stuck})));
-    }
+    const auto send = [&](const FromGuard& message) { send_packet(config_.to_lockctl, encode(message)); };
+    if (out_of_time) send(OutOfTime{KillStage::kill});
+    CommandTree tree({::getpid(), config_.session, guard_.command});
+    const auto killed = tree.kill_all([&](std::uint64_t processes) { send(Stuck{processes}); });
+    if (out_of_time) send(Ended{killed.status, {}, killed.not_permitted, killed.stuck});
     ::_exit(0);
   }
 

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "cli/common/environment.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
-#include "cli/lockctl/script/script_mark.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/work/script_work.hpp"
 #include "core/base/parse_integer.hpp"
 
 namespace lockctl {
@@ -26,16 +26,6 @@ bool is_outside_of_run(pid_t pid) {
   return run && is_below_run(::getpid()) && !is_below_run(pid);
 }
 
-base::Status check_stoppable(const WatchedScript& script) {
-  const auto refusal = "--on-lost kill cannot stop process " + std::to_string(script.process().pid);
-  if (script.process().pid == 1)
-    return base::Error{refusal +
-                       ", which is an init process; use `lockctl run`, or start the container with " +
-                       "an init process of its own"};
-  if (!script.may_be_signaled()) return base::Error{refusal + ", which belongs to another user"};
-  return base::Done{};
-}
-
 }  // namespace
 
 // The pidfds are opened first, so that reuse of a pid cannot matter from here on.
@@ -48,23 +38,25 @@ base::Result<AcquireCaller> AcquireCaller::find(const holder::DetachedAcquire& a
   if (!origin.shells.empty()) origin.unit = unit_below(origin.shells.front(), lineage_of(::getpid()));
   if (while_pid) {
     const auto flag = "--while-pid " + std::to_string(*while_pid) + ": ";
+    if (const auto kernel = check_kernel(); !kernel) return kernel.failure();
     found.script_ = WatchedScript::open(*while_pid);
     if (!found.script_)
       return base::Error{flag + std::strerror(errno) + "; use the PID of a running process, such as $$"};
     if (is_outside_of_run(*while_pid))
       return base::Error{
           flag + "the process is not a descendant of the enclosing lockctl; use one that is, such as $$"};
-    origin.watched = found.script_->process();
+    origin.watched = found.script_->script();
     found.caller_ = found.script_;
     found.kills_ = acquire.kills.value_or(!is_interactive_shell(*origin.watched));
+    const auto obstacle = acquire.kills == false ? "" : found.script_->find_obstacle(found.kills_);
+    if (!obstacle.empty())
+      return base::Error{flag + obstacle +
+                         "; start the work with `lockctl run`, or accept that with --on-lost warn"};
     found.owners_ = find_owner_chain(*while_pid);
   } else if (!origin.shells.empty()) {
     // A stated lease or owner needs no caller, so a script may leave the request behind.
     if (acquire.is_plain() || !is_background_job(origin.acquirer, origin.shells.front()))
       found.caller_ = WatchedScript::open(origin.shells.front().pid);
-  }
-  if (found.script_ && acquire.kills.value_or(false)) {
-    if (const auto stoppable = check_stoppable(*found.script_); !stoppable) return stoppable.failure();
   }
   return found;
 }

@@ -7,6 +7,7 @@
 
 #include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/work/watched_script.hpp"
 #include "core/base/result.hpp"
 #include "core/holder/verbs/options.hpp"
 

@@ -1,4 +1,5 @@
-// Names the processes for which the lock of an exited script is kept, and finds those that wait for it.
+// Names the processes for which a lock is kept after its script has exited or released it, and finds those
+// that wait for it.
 #pragma once
 
 #include <functional>
@@ -6,26 +7,27 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/script/watched_script.hpp"
+#include "cli/lockctl/work/script_work.hpp"
 #include "core/base/lifeline.hpp"
 
 namespace lockctl {
 
 class OrphanedWork {
  public:
-  // `names` are those of the hold. `on_kept` receives text such as `4711 (ssh), 4712 (sleep)` every second,
+  // `names` are some of the hold's. `on_kept` receives text such as `4711 (ssh), 4712 (sleep)` every second,
   // once the work has lasted for one.
-  OrphanedWork(ClusterClient& cluster, WatchedScript& script, std::vector<std::string> names,
+  OrphanedWork(ClusterClient& cluster, ScriptWork& script, lock::Token token, std::vector<std::string> names,
                std::function<void(const std::string&)> on_kept);
 
-  // Call it after each scan that finds such work.
+  // Call it after each scan.
   void update();
 
  private:
   void on_status(const client::Outcome& outcome);
 
   ClusterClient& cluster_;
-  WatchedScript& script_;
+  ScriptWork& script_;
+  lock::Token token_;
   std::vector<std::string> names_;
   std::function<void(const std::string&)> on_kept_;
   std::optional<base::Instant> next_round_;

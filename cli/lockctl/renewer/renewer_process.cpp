@@ -10,14 +10,14 @@
 
 #include "cli/common/write_all.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/process/process_names.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
+#include "cli/lockctl/work/process_names.hpp"
 
 namespace lockctl {
 
 // The guard of an outer lockctl sends SIGTERM to all its descendants, and its grace period suffices for the
 // release. The signals are ignored before the fork, because the script may exit at once.
-pid_t fork_renewer(std::vector<int> kept) {
+static pid_t fork_renewer(std::vector<int> kept) {
   using Handler = void (*)(int);
   std::vector<std::pair<int, Handler>> before;
   for (const int ignored : {SIGHUP, SIGINT, SIGTERM, SIGPIPE})
@@ -37,7 +37,7 @@ pid_t fork_renewer(std::vector<int> kept) {
 }
 
 // The renewer writes 0 or an errno to the pipe once the work is protected.
-bool start_renewer_process(const RenewerProcess& process, WatchedWork& work, const ScriptStderr& errors) {
+bool start_renewer_process(const RenewerProcess& process, Work& work, const ScriptStderr& errors) {
   int ready[2];
   if (::pipe2(ready, O_CLOEXEC) != 0) return false;
   auto kept = work.descriptors();

@@ -15,12 +15,8 @@ struct RenewerProcess {
   std::function<void(RenewerWatchdog&)> run;
 };
 
-// Forks, and returns as fork(2) does. The child has the name of a renewer, its own session, /dev/null as its
-// standard streams, and no other descriptors than `kept`.
-pid_t fork_renewer(std::vector<int> kept);
-
 // Returns once the work is protected, and both processes have closed all other descriptors. Returns false and
 // sets errno on failure.
-bool start_renewer_process(const RenewerProcess& process, WatchedWork& work, const ScriptStderr& errors);
+bool start_renewer_process(const RenewerProcess& process, Work& work, const ScriptStderr& errors);
 
 }  // namespace lockctl

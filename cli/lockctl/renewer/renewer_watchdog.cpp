@@ -29,7 +29,7 @@ struct RenewerWatchdog::Shared {
   static_assert(std::atomic<base::Instant>::is_always_lock_free);
 };
 
-std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, WatchedWork& script,
+std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, Work& script,
                                                       const ScriptStderr& errors) {
   void* memory = ::mmap(nullptr, sizeof(Shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   int ends[2];
@@ -85,7 +85,7 @@ bool RenewerWatchdog::await_renewer_exit(base::Duration pause) const {
 
 // It acts a quarter of the grace period after the renewer should have, as holder::Supervisor does for a
 // guard.
-void RenewerWatchdog::run(const Config& config, WatchedWork& script, const ScriptStderr& errors) {
+void RenewerWatchdog::run(const Config& config, Work& script, const ScriptStderr& errors) {
   const std::string action = config.kills ? "; terminating the script" : "";
   if (config.kills) guard::raise_priority();
   base::Instant warned_of;
@@ -93,8 +93,9 @@ void RenewerWatchdog::run(const Config& config, WatchedWork& script, const Scrip
     const auto deadline = shared_->deadline.load();
     const auto times = config.plan.at(deadline);
     if (is_terminated()) script.begin_stop();
-    const auto pause = script.scan();
-    if (script.is_work_over()) return;
+    script.scan();
+    if (script.is_over()) return;
+    const auto pause = script.next_pause();
     const auto now = net::now();
     const auto due = times.term_at + config.plan.kill_after / 4;
     if (!is_alone && now < due) {
@@ -118,14 +119,23 @@ void RenewerWatchdog::run(const Config& config, WatchedWork& script, const Scrip
   }
 }
 
-void RenewerWatchdog::stop_script(WatchedWork& script, base::Instant kill_at) {
-  claim_termination() ? script.terminate() : script.begin_stop();
-  while (net::now() < kill_at) {
-    std::this_thread::sleep_for(std::min(WatchedWork::kStoppingScanPeriod, kill_at - net::now()));
-    script.scan();
-    if (script.is_work_over() || shared_->is_dismissed) return;
+void RenewerWatchdog::stop_script(Work& script, base::Instant kill_at) {
+  const bool sends_terms = claim_termination();
+  script.begin_stop();
+  do {
+    sends_terms ? script.terminate() : script.scan();
+    if (script.is_over() || shared_->is_dismissed) return;
+    std::this_thread::sleep_for(std::min(script.next_pause(), kill_at - net::now()));
+  } while (net::now() < kill_at);
+  kill_and_wait(script);
+}
+
+void kill_and_wait(Work& work) {
+  for (const auto until = net::now() + Work::kStuckAfter; net::now() < until;) {
+    if (work.kill()) continue;
+    if (work.is_over() || work.is_unstoppable()) return;
+    std::this_thread::sleep_for(Work::kShortestPause);
   }
-  script.kill_and_wait();
 }
 
 }  // namespace lockctl

@@ -4,11 +4,14 @@
 #include <optional>
 #include <string>
 
-#include "cli/lockctl/process/watched_work.hpp"
 #include "cli/lockctl/renewer/script_stderr.hpp"
+#include "cli/lockctl/work/work.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl {
+
+// Gives up if a process belongs to another user, or is blocked in the kernel.
+void kill_and_wait(Work& work);
 
 class RenewerWatchdog {
  public:
@@ -19,8 +22,7 @@ class RenewerWatchdog {
     base::Instant deadline;
   };
   // Forks. Returns nullopt and sets errno on failure.
-  static std::optional<RenewerWatchdog> start(const Config& config, WatchedWork& script,
-                                              const ScriptStderr& errors);
+  static std::optional<RenewerWatchdog> start(const Config& config, Work& script, const ScriptStderr& errors);
 
   void set_deadline(base::Instant deadline);
   // Records whether the renewer's last message to the script was a warning.
@@ -36,9 +38,9 @@ class RenewerWatchdog {
  private:
   struct Shared;
   RenewerWatchdog(Shared* shared, int pipe, pid_t pid) : shared_(shared), pipe_(pipe), pid_(pid) {}
-  void run(const Config& config, WatchedWork& script, const ScriptStderr& errors);
+  void run(const Config& config, Work& script, const ScriptStderr& errors);
   bool await_renewer_exit(base::Duration pause) const;
-  void stop_script(WatchedWork& script, base::Instant kill_at);
+  void stop_script(Work& script, base::Instant kill_at);
 
   Shared* shared_;  // mapped in both processes
   int pipe_;        // The watchdog's end reports the exit of the renewer.

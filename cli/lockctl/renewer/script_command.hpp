@@ -5,8 +5,8 @@
 #include <functional>
 #include <memory>
 
-#include "cli/lockctl/process/watched_work.hpp"
 #include "cli/lockctl/renewer/renewer_watchdog.hpp"
+#include "cli/lockctl/work/work.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/holder/command.hpp"
 
@@ -15,7 +15,7 @@ namespace lockctl {
 class ScriptCommand : public holder::Command {
  public:
   // `on_scanned` is called after each scan that finds work.
-  ScriptCommand(client::EventLoop& loop, WatchedWork& script, RenewerWatchdog& watchdog,
+  ScriptCommand(client::EventLoop& loop, Work& script, RenewerWatchdog& watchdog,
                 const holder::KillPlan& plan, std::function<void()> on_scanned);
 
   // Scans the script now, because it may have ended.
@@ -34,15 +34,17 @@ class ScriptCommand : public holder::Command {
   void step_after(base::Duration pause);
   void report(const holder::GuardReport& report);
 
-  WatchedWork& script_;
+  Work& script_;
   RenewerWatchdog& watchdog_;
   holder::GuardSchedule schedule_;
   std::function<void()> on_scanned_;
   std::function<void()> on_report_;
   std::unique_ptr<client::Timer> timer_;
   std::deque<holder::GuardReport> reports_;
+  std::optional<base::Instant> killed_at_;
   bool is_terminated_ = false;
-  bool is_killed_ = false;
+  bool sends_terms_ = false;  // Otherwise the watchdog does.
+  bool is_stuck_ = false;
   bool is_over_ = false;
 };
 

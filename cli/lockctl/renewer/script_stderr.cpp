@@ -81,8 +81,8 @@ int ScriptStderr::open_stream_of(pid_t pid) const {
   return is_kept ? ::dup(file_) : reopen();
 }
 
-void ScriptStderr::print(const WatchedWork& script, const std::string& line, bool is_error) const {
-  for (const auto& process : script.work()) {
+void ScriptStderr::print(Work& script, const std::string& line, bool is_error) const {
+  for (const auto& process : script.list_now()) {
     // The script may discard only the errors of one command. Its other descriptors may hold data.
     const bool is_discarded = is_null_device(process.pid, descriptor_in(process.pid));
     if (is_discarded && file_ < 0) break;

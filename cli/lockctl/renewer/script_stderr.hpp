@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/lockctl/process/watched_work.hpp"
+#include "cli/lockctl/work/work.hpp"
 
 namespace lockctl {
 
@@ -20,7 +20,7 @@ class ScriptStderr {
   int descriptor() const { return file_; }
   // Never blocks. If no process of the script's work has a stream that can be written, the line goes to
   // syslog. This replaces the standard error of this process with /dev/null.
-  void print(const WatchedWork& script, const std::string& line, bool is_error = true) const;
+  void print(Work& script, const std::string& line, bool is_error = true) const;
 
  private:
   using FileId = std::pair<dev_t, ino_t>;

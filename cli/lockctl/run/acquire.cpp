@@ -10,11 +10,11 @@
 #include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/endless_hold.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/renewer/acquire_caller.hpp"
-#include "cli/lockctl/run/endless_hold.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
@@ -80,7 +80,7 @@ Exit codes:
   121  Deadlock
   122  A newer --preempt has replaced this request
   123  The endpoints belong to different clusters
-  124  A server has said that the lock is busy, and -n or -w has ended the wait (-E changes this code)
+  124  A server has said that the lock is busy, and -n or -w has ended the wait (see -E)
   125  Other failure, such as an unreachable cluster or a missing permission
 
 JSON output:

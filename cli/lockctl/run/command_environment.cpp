@@ -9,6 +9,7 @@
 #include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "cli/lockctl/script/script.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 
 namespace lockctl {
 
@@ -53,7 +54,7 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
 }
 
 base::Status check_leftovers_found(const LockOptions& options) {
-  if (options.allow_leftovers || cli::procfs() >= 0) return base::Done{};
+  if (options.allow_leftovers || cli::procfs() >= 0) return check_kernel();
   return base::Error{
       "cannot track the processes of the command: /proc does not show this process; "
       "mount it with `mount -t proc proc /proc`, or use --allow-leftovers"};

@@ -17,9 +17,9 @@ Run the same command line on several machines for leader election: one acquires 
 runs the command, and the others wait as standbys.
 
 If the lock is lost, the command and all its descendants are stopped before another machine starts
-it, and lockctl waits for the lock again. If the command exits, lockctl releases the lock and exits
-with the same code, so a daemon must stay in the foreground. Without -w, lockctl keeps retrying
-while the cluster is unreachable.
+it, and lockctl waits for the lock again. When the command and all its descendants have ended,
+including daemons, lockctl releases the lock and exits with the command's code. Without -w, lockctl
+keeps retrying while the cluster is unreachable.
 
 After SIGTERM or SIGINT, lockctl never waits for the lock again. Without a terminal, a standby
 survives SIGHUP, SIGUSR1 and SIGUSR2, so a service can be reloaded on all machines.
@@ -69,7 +69,8 @@ struct ElectFlags {
     run.declare(flags);
   }
   Action read(const Global& global) const {
-    const auto command = run.read("elect", global, "an election");
+    auto command = run.read("elect", global, "an election");
+    command.leftovers.waits_for_daemons = true;
     return action_with_call(holder::Elect{command}, [global, command] { return elect(global, command); });
   }
 };

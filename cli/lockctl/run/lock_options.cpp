@@ -130,7 +130,7 @@ void LockFlags::declare(Flags& flags, const char* ttl_about) {
   flags.value("--any", any, "[N/]NAMES", "Instead of NAME, acquire any one (or N) of a list or pattern");
   flags.value("--max-hold", max_hold, "DURATION", "End the hold this long after the grant, despite renewals");
   flags.value("--lock-delay", lock_delay, "DURATION",
-              "Block the lock this long after an expiry, --max-hold or an unconfirmed break");
+              "Block the lock this long after a cancel, a break, an expiry or --max-hold");
   flags.value("--token", token, "TOKEN", "Re-acquire the hold for which `acquire` printed this token");
 }
 

@@ -4,10 +4,10 @@
 #include <bit>
 #include <utility>
 
+#include "cli/lockctl/cluster/endless_hold.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
-#include "cli/lockctl/run/endless_hold.hpp"
 #include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/base/lifeline.hpp"

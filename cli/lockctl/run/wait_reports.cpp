@@ -5,10 +5,10 @@
 
 #include "cli/common/printable.hpp"
 #include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/cluster/endless_hold.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/blocker.hpp"
-#include "cli/lockctl/run/endless_hold.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/variant.hpp"

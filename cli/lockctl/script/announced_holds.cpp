@@ -7,10 +7,10 @@
 #include <unistd.h>
 
 #include "cli/lockctl/process/abstract_sockets.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/renewer_socket.hpp"
 #include "cli/lockctl/script/script.hpp"
-#include "cli/lockctl/script/script_mark.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/work/script_work.hpp"
 
 namespace lockctl {
 namespace {

@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
-#include <linux/kcmp.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {
@@ -17,11 +15,6 @@ namespace {
 bool is_foreground_subshell(const cli::Process& process, const cli::Process& parent) {
   return cli::is_plain_fork(process.pid) && is_shell(process.pid) && process.group == parent.group &&
          runs_same_command(process.pid, parent.pid) && !is_background_job(process, parent);
-}
-
-bool has_own_null_input(pid_t pid, pid_t shell) {
-  return reads_null_device(pid) &&
-         (!reads_null_device(shell) || ::syscall(SYS_kcmp, pid, shell, KCMP_FILE, 0, 0) > 0);
 }
 
 // In `sh -c 'lockctl acquire NAME >token'`, as system(3) and su(1) run it, no work can follow the call.
@@ -70,19 +63,6 @@ bool is_interactive_shell(const cli::Process& process) {
   return !arguments.empty() && arguments.back() == "-i" && !cli::is_plain_fork(process.pid) &&
          std::all_of(arguments.begin() + 1, arguments.end(),
                      [](const std::string& one) { return one.starts_with('-'); });
-}
-
-// Such a job ignores SIGINT and SIGQUIT, and has /dev/null as its input unless that is redirected (POSIX,
-// Shell Command Language §2.9.3). The shell itself may be such a job. bash catches SIGINT for a moment before
-// each wait, and throughout a function that is a job. It ignores SIGQUIT, except in its subshells.
-bool is_background_job(const cli::Process& process, const cli::Process& shell) {
-  const bool ignores_interrupt = ignores_signal(process.pid, SIGINT);
-  if ((ignores_interrupt || cli::is_plain_fork(process.pid)) && ignores_signal(process.pid, SIGQUIT) &&
-      has_own_null_input(process.pid, shell.pid))
-    return true;
-  if (!ignores_interrupt) return false;
-  await_idle(shell.pid);
-  return !ignores_signal(shell.pid, SIGINT);
 }
 
 }  // namespace lockctl

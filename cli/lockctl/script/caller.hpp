@@ -19,7 +19,4 @@ std::uint64_t unit_below(const cli::Process& caller, const std::vector<cli::Proc
 
 bool is_interactive_shell(const cli::Process& process);
 
-// Returns true if a shell without job control has started the process, or an ancestor of it, with `&`.
-bool is_background_job(const cli::Process& process, const cli::Process& shell);
-
 }  // namespace lockctl

@@ -5,7 +5,7 @@
 #include <span>
 #include <unistd.h>
 
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 
 namespace lockctl {
 namespace {
@@ -40,7 +40,7 @@ void append_caller(OwnerChain& chain, const cli::Process& self, const cli::Proce
   // A wrapper changes its signals, and those of its command.
   const auto job = chain.empty() ? job_kind_of(self, caller) : JobKind::unknown;
   if (!output || open_pipes_of(caller.pid).written.contains(*output))
-    return chain.push_back({caller, job != JobKind::background});
+    return chain.push_back({caller, job < JobKind::like_background});
   // This process is a stage of a pipeline.
   if (const auto reader = find_reading_child(caller, *output)) chain.push_back({*reader, true});
   chain.push_back({caller, job == JobKind::foreground});

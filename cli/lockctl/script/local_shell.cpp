@@ -4,12 +4,12 @@
 #include <unistd.h>
 #include <utility>
 
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
 #include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/renewer_socket.hpp"
-#include "cli/lockctl/script/script_mark.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/work/script_work.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {

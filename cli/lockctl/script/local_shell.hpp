@@ -27,7 +27,6 @@ class LocalShell : public holder::Shell {
   void include_ancestors();
   // An entry whose release is under way then counts as ended.
   void skip_pending_releases() { skips_pending_releases_ = true; }
-  void use(ShellServers servers) { servers_ = std::move(servers); }
   // Returns what the last has_work() has found.
   std::optional<StartedWork>& work() { return work_; }
   // Returns the socket that exists while the release of an entry is under way.

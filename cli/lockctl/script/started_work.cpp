@@ -6,12 +6,10 @@
 #include <unistd.h>
 #include <utility>
 
-#include "cli/lockctl/process/process_names.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
-#include "cli/lockctl/script/script_mark.hpp"
-#include "cli/lockctl/script/waiting_processes.hpp"
+#include "cli/lockctl/work/process_names.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -25,7 +23,12 @@ constexpr base::Duration kOrphanWait = std::chrono::seconds(10);
 std::optional<cli::Process> working_shell(const std::optional<EntryOrigin>& origin,
                                           const std::vector<cli::Process>& lineage) {
   const auto callers = calling_shells();
-  if (const auto owner = origin ? origin->owner() : std::nullopt; owner && is_shell(owner->pid)) {
+  const auto owner = origin ? origin->owner() : std::nullopt;
+  // A shell may have replaced itself with its last command. Its jobs are then the children of this process.
+  if (lineage.size() > 1 && ((owner && is_same_process(*owner, lineage[0])) ||
+                             (is_shell(lineage[1].pid) && is_background_job(lineage[0], lineage[1]))))
+    return lineage[0];
+  if (owner && is_shell(owner->pid)) {
     const auto at = std::ranges::find(lineage, owner->pid, &cli::Process::pid);
     if (is_among(*owner, callers) || (at != lineage.end() && at != lineage.begin() &&
                                       at[-1].group == owner->group && !is_background_job(at[-1], *owner)))
@@ -59,6 +62,12 @@ std::set<pid_t> carriers_among(const std::vector<pid_t>& pids, const std::vector
   return carriers;
 }
 
+// An interactive shell runs the release only after its foreground job.
+bool is_in_background(const cli::Process& job) {
+  const auto shell = cli::find_process(job.parent);
+  return shell && (is_interactive_shell(*shell) || is_background_job(job, *shell));
+}
+
 }  // namespace
 
 std::optional<StartedWork> StartedWork::find(const std::string& origin) {
@@ -71,98 +80,73 @@ std::optional<StartedWork> StartedWork::find(const std::string& origin) {
   const bool is_own = its && is_among(*shell, its->shells);
   StartedWork work(std::move(shells), is_own ? its->shells.back() : *shell,
                    its ? std::optional(its->acquirer) : std::nullopt);
-  work.add_children_of_shells();
-  work.add_orphans();
-  work.scan();
-  return work.processes().empty() ? std::nullopt : std::optional(std::move(work));
+  std::vector<pid_t> pids;
+  for (const auto& parent : work.shells_) {
+    for (const pid_t pid : cli::children_of(parent.pid)) {
+      const auto child = cli::find_process(pid);
+      if (child && work.is_new(*child)) work.jobs_.push_back(*child), pids.push_back(pid);
+    }
+  }
+  if (!pids.empty()) {
+    // A job that has just been forked has not set its signals, its session and its streams yet.
+    await_idle(std::ranges::max(pids));
+    const auto carriers = carriers_among(pids, work.shells_);
+    for (const auto& job : work.jobs_) {
+      if (carriers.contains(job.pid) || (work.may_be_under_nohup(job) && is_in_background(job)))
+        std::erase(pids, job.pid);
+    }
+  }
+  work.follow(std::move(pids));
+  work.search_all();
+  return work.list().empty() ? std::nullopt : std::optional(std::move(work));
 }
 
 StartedWork::StartedWork(std::vector<cli::Process> shells, const cli::Process& script,
                          std::optional<cli::Process> since)
-    : shells_(std::move(shells)),
-      script_(script),
+    : ScriptWork(script),
+      shells_(std::move(shells)),
       since_(since),
-      ancestors_(lineage_of(shells_.back().parent)),
-      shell_ignores_hangup_(ignores_signal(shells_.back().pid, SIGHUP)) {}
+      shell_ignores_hangup_(ignores_signal(shells_.back().pid, SIGHUP)),
+      job_seen_at_(net::now()) {}
 
-// A job that has just been forked has not set its signals, its session and its streams yet.
-void StartedWork::add_children_of_shells() {
-  for (const auto& shell : shells_) {
-    for (const pid_t child : cli::children_of(shell.pid)) add(child, base::kNever);
-  }
-  std::vector<pid_t> pids;
-  for (const auto& [pid, member] : members_) pids.push_back(pid);
-  if (pids.empty()) return;
-  await_idle(std::ranges::max(pids));
-  for (const pid_t carrier : carriers_among(pids, shells_)) members_.erase(carrier);
+bool StartedWork::is_new(const cli::Process& process) const {
+  return !is_among(process, shells_) && !is_among(process, ancestors()) &&
+         (!since_ || is_older(*since_, process));
 }
 
-void StartedWork::add_orphans() {
-  for (const pid_t pid : possible_orphans(ancestors_)) {
-    const auto process = ::getsid(pid) == script_.session ? cli::find_process(pid) : std::nullopt;
-    if (process && is_orphan_of(*process, script_)) add(pid, net::now() + kOrphanWait);
-  }
+// nohup(1) leaves no other trace. Programs such as apt ignore SIGHUP too, so a foreground command counts
+// anyway.
+bool StartedWork::may_be_under_nohup(const cli::Process& process) const {
+  return !shell_ignores_hangup_ && ignores_signal(process.pid, SIGHUP);
 }
 
-void StartedWork::add(pid_t pid, base::Instant until) {
-  const auto process = members_.contains(pid) ? std::nullopt : cli::find_process(pid);
-  if (process && process->alive() && !is_among(*process, shells_) && !is_among(*process, ancestors_) &&
-      (!since_ || is_older(*since_, *process)) && !is_detached(*process))
-    members_.emplace(pid, Member{*process, until});
+bool StartedWork::is_under_lock(const cli::Process& orphan) const {
+  return is_new(orphan) && !may_be_under_nohup(orphan);
 }
 
-// setsid(1) gives a job its own session, and nohup(1) makes it ignore SIGHUP.
-bool StartedWork::is_detached(const cli::Process& process) const {
-  return is_daemon(process, shells_.back().session) || is_renewer(process.pid) ||
-         (!shell_ignores_hangup_ && ignores_signal(process.pid, SIGHUP));
+bool StartedWork::excludes(pid_t pid) const {
+  return is_renewer(pid);
 }
 
-bool StartedWork::is_child_of_shell(const cli::Process& process) const {
-  return std::ranges::count(shells_, process.parent, &cli::Process::pid) > 0;
-}
-
-// The shell's own jobs count however long they outlive it. A process that exits may leave a child that no
-// scan has seen.
-void StartedWork::scan() {
-  bool may_have_orphans = false;
-  std::vector<pid_t> open;
-  for (auto at = members_.begin(); at != members_.end();) {
-    auto& [first, until] = at->second;
-    const auto now = cli::find_process(first.pid);
-    if (!now || !is_same_process(*now, first) || !now->alive() || is_detached(*now)) {
-      may_have_orphans = may_have_orphans || until == base::kNever;
-      at = members_.erase(at);
-      continue;
+// The shell's own jobs count however long they outlive it. An orphan's time runs from the last job that may
+// have left it, and its descendants share that time.
+std::set<pid_t> StartedWork::find_idle() {
+  const auto now = net::now();
+  auto idle = ScriptWork::find_idle();
+  std::map<pid_t, base::Instant> ends;
+  for (const auto& process : members_by_age()) {
+    auto end = ends_.contains(process.pid) ? ends_.at(process.pid) : base::kNever;
+    if (is_among(process, jobs_)) {
+      if (!is_daemon(process)) job_seen_at_ = now;
+    } else {
+      end =
+          std::min(end, ends.contains(process.parent) ? ends.at(process.parent) : job_seen_at_ + kOrphanWait);
     }
-    if (now->parent != first.parent && !is_child_of_shell(first))
-      until = std::min(until, net::now() + kOrphanWait);
-    open.push_back((at++)->first);
+    ends.emplace(process.pid, end);
+    if (now >= end) idle.insert(process.pid);
   }
-  if (may_have_orphans) add_orphans();
-  while (!open.empty()) {
-    const Member parent = members_.at(open.back());
-    open.pop_back();
-    for (const pid_t pid : cli::children_of(parent.process.pid)) {
-      const bool is_known = members_.contains(pid);
-      add(pid, parent.until);
-      const auto child = members_.find(pid);
-      if (child == members_.end() || (is_known && child->second.until <= parent.until)) continue;
-      child->second.until = parent.until;
-      open.push_back(pid);
-    }
-  }
-}
-
-std::vector<cli::Process> StartedWork::processes() const {
-  std::map<pid_t, cli::Process> counting;
-  for (const auto& [pid, member] : members_) {
-    if (net::now() < member.until) counting.emplace(pid, member.process);
-  }
-  for (const pid_t waiting : waiting_processes(counting, waiters_)) counting.erase(waiting);
-  std::vector<cli::Process> processes;
-  for (const auto& [pid, process] : counting) processes.push_back(process);
-  std::ranges::sort(processes, is_older);
-  return processes;
+  ends_ = std::move(ends);
+  return idle;
 }
 
 }  // namespace lockctl

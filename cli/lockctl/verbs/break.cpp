@@ -51,7 +51,7 @@ std::string consequence_of(const lock::Broken& done) {
     return "it had no expiry, so the lock stays blocked until its owner releases it; if the owner has "
            "stopped, repeat with --now";
   return "the lock stays blocked until the holder stops, for at most " + format_rounded(done.blocked_for) +
-         "; if the holder is dead, repeat with --now";
+         " unless it reports work; if the holder is dead, repeat with --now";
 }
 
 int execute(const Global& global, const Break& broken) {

@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <unistd.h>
 
-#include "cli/lockctl/process/file_lock.hpp"
-#include "cli/lockctl/process/process_names.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/work/file_holders.hpp"
+#include "cli/lockctl/work/process_names.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"
 
 namespace lockctl {
@@ -25,11 +25,10 @@ std::string name_or_file_lock(const Global& global, const std::string& argument)
 std::string describe_local_lockers(const std::string& path) {
   const int file = ::open(path.c_str(), O_PATH | O_CLOEXEC);
   if (file < 0) return "";
-  auto lockers = find_lockers(file);
+  FileHolders holders({FileLockMode::exclusive, {}, file, 0, -1});
+  auto lockers = holders.list_now();
   ::close(file);
-  std::erase_if(lockers,
-                [](const cli::Process& one) { return one.pid == ::getpid() || is_renewer(one.pid); });
-  std::ranges::sort(lockers, is_older);
+  std::erase_if(lockers, [](const cli::Process& one) { return one.pid == ::getpid(); });
   return describe_processes(lockers);
 }
 

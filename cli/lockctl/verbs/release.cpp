@@ -8,19 +8,21 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/endless_hold.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/suggested_command.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/renewer/deferred_release.hpp"
-#include "cli/lockctl/run/endless_hold.hpp"
+#include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/script/hold_notes.hpp"
+#include "cli/lockctl/script/local_shell.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/release_all.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/calls.hpp"
+#include "core/holder/release.hpp"
 
 namespace lockctl {
 namespace {
@@ -30,10 +32,11 @@ Release a lock that `lockctl acquire` took. Without a token or an owner, this en
 caller has acquired. For a hold of several names, give any one of them; all are released.
 
 The release takes effect when the processes that the calling shell has started under the lock have
-ended. lockctl names them and returns at once. Jobs under nohup or setsid do not count, and a
-process that has outlived its parent counts for 10 seconds. From outside a script that has used
---while-pid, the release acts as `lockctl break`: the lock is free once that script is stopped.
---now frees the lock at once in both cases, even if work is still running.
+ended. lockctl names them and returns at once; a background process renews a lease of 60 seconds
+for them, and stops them if the lock is lost. Background jobs under nohup or setsid do not count,
+and a process that has outlived its parent counts for 10 seconds. From outside a script that has
+used --while-pid, the release acts as `lockctl break`: the lock is free once that script is
+stopped. --now frees the lock at once in both cases, even if work is still running.
 
 If the lock was re-acquired, this ends the calling shell's own entry. Another caller can end only a
 hold's single entry, or one of several whose shells have all exited. To end the hold of `run` or
@@ -68,11 +71,17 @@ JSON output:
 
 struct Release : Hold {
   bool now = false;
+  bool is_canceled = false;
   bool tells_name = false;  // The user has not named the lock.
 };
 
 holder::ReleaseOptions release_options_of(const Global& global, const Release& release) {
-  return {global.full_name(release.name), release.token, release.is_token_given, release.owner, release.now};
+  return {global.full_name(release.name),
+          release.token,
+          release.is_token_given,
+          release.owner,
+          release.now,
+          release.is_canceled};
 }
 
 // The command must also work in another shell, because the script may exit now.
@@ -87,7 +96,17 @@ void report_kept_lock(const Global& global, const Release& release) {
                         : "`" + suggested_command(global, "status", name, {}) + "` shows how to free it"));
 }
 
+bool is_own_note(const HoldNote& note) {
+  return LocalShell({}).kinship_of(note.origin).to_acquirer != holder::Kinship::kUnrelated;
+}
+
+// The script has learned that it holds nothing, so its later writes are no longer those of a holder.
 int report_not_released(const Global& global, const Release& release) {
+  const auto name = global.full_name(release.name);
+  if (const auto notes = notes_above(name); !notes.empty() &&
+                                            (!release.token || release.token == notes.front().token) &&
+                                            is_own_note(notes.front()))
+    remove_notes(name, notes.front().entry, notes.front().origin);
   if (!release.owner.empty())
     return print_not_held(global, release, release.name + " is not held by the owner " + release.owner);
   if (!release.token) return print_not_own(global, release);
@@ -144,17 +163,32 @@ int execute(const Global& global, Release release) {
                                        SessionOptions{.is_nested = false});
   LocalShell shell(cluster->for_shell(global.timeout));
   if (!release.now) shell.skip_pending_releases();
+  const auto begun = net::now();
   const auto result = holder::release(shell, release_options_of(global, release)).run();
   release.token = result.token;
   if (result.kind != holder::ReleaseResult::Kind::deferred)
     return report_release(global, release, *cluster, result);
+  const auto& entry = result.entry.value();
+  const auto deadline = begun + client::believed(result.lease, client::Config().clock_error_ppm);
+  const RenewedHold hold{
+      .grant = {entry.id(), {entry.token, result.lease}, entry.name, holder::kLeaseOfReleased, deadline},
+      .names = {entry.name},
+      .title = release.name,
+      .endpoints = endpoints.value(),
+      .cluster = cluster->protocol().cluster(),
+      .origin = entry.entry.origin,
+      .kills = true,
+      .pending_release = LocalShell::pending_release_of(entry)};
+  cluster->dismiss();
   cluster.reset();
+  auto& work = shell.work().value();
+  if (release.is_canceled) work.set_canceled();
   print_notice(/*quiet=*/false, release.name + " will be released when these processes have ended: " +
-                                    describe_processes(shell.work().value().processes()));
+                                    describe_processes(work.list()));
   finish_messages();
-  if (!release_after_work(shell, result.entry.value(), endpoints.value())) {
+  if (!start_lease_renewer(hold, work)) {
     return fail(std::string("cannot start the process of the release: ") + std::strerror(errno) + "; " +
-                release.name + " stays held");
+                release.name + " is free after " + format_rounded(holder::kLeaseOfReleased));
   }
   return report_released(global, release, result);
 }
@@ -163,26 +197,27 @@ int execute(const Global& global, Release release) {
 constexpr std::string_view kNoName{"\0", 1};
 
 struct ReleaseFlags : HoldFlags {
-  bool now = false;
+  bool now = false, is_canceled = false;
 
   void declare(Flags& flags) {
     name = kNoName;
     declare_token(flags, token);
     declare_owner(flags);
     flags.toggle("--now", now, "Free the lock at once, even if its work is still running");
+    flags.toggle("--canceled", is_canceled, "The work was canceled, so the --lock-delay of the hold follows");
     flags.operand_unless({"--owner"}, "NAME", name, "Lock name; without it, all locks of the --owner");
   }
   Action read(const Global& global) const {
     if (name == kNoName) {
       if (owner.empty() || !token.empty()) throw UsageError("without NAME, give only --owner ID");
       check_owner(owner);
-      return [global, owner = owner, now = now] {
+      return [global, owner = owner, now = now, is_canceled = is_canceled] {
         return release_all(global, owner, [&](const Hold& hold, const lock::EntryList&) {
-          return execute(global, Release{hold, now, /*tells_name=*/true});
+          return execute(global, Release{hold, now, is_canceled, /*tells_name=*/true});
         });
       };
     }
-    const Release release{HoldFlags::read(global), now};
+    const Release release{HoldFlags::read(global), now, is_canceled};
     return action_with_call(release_options_of(global, release), action_for(global, release));
   }
 };

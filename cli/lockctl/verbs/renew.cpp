@@ -14,6 +14,8 @@ Extend the lease of a lock that `lockctl acquire` took. A renewal never shortens
 Without -t, it renews by the lease with which the lock was acquired, and by at least 60s.
 The script that has acquired the lock, and its commands, need no token.
 
+With --stopping, keep the lock of a broken hold blocked instead, because its work has not ended.
+
 Examples:
   # Keep the lock for at least ten more minutes
   lockctl renew deploy --token 41 -t 10m
@@ -30,6 +32,7 @@ JSON output:
 
 struct Renew : Hold {
   std::optional<lock::Millis> ttl;
+  bool is_stopping = false;
 };
 
 OneShot renewal(const Global& global, const Hold& hold, lock::Millis ttl) {
@@ -59,13 +62,21 @@ int renew_as_acquired(const Global& global, const Hold& hold, const OnLeaseReply
     cluster.run_until(has_entries);
     const auto ttl = client::lease_to_renew(*entries);
     if (!ttl) return conclude(global, request, cluster, *entries, unexpected);
-    if (*ttl > client::kDefaultLease)
+    const auto lease = holder::reply_as<lock::Renewed>(outcome)->lease;
+    if (*ttl > client::kDefaultLease && !lock::is_endless(lease.end - lease.stamp))
       outcome = cluster.ask(renewal(global, hold, *ttl).question, global.timeout).outcome;
   }
   return conclude(global, request, cluster, outcome, on_reply);
 }
 
 int execute(const Global& global, const Renew& renew) {
+  if (renew.is_stopping) {
+    const lock::Renew report{.name = global.full_name(renew.name),
+                             .token = renew.token,
+                             .ttl = renew.ttl.value_or(client::kDefaultLease),
+                             .is_stopping = true};
+    return report_lease(global, renew, {"renew " + renew.name, lock::Operation(report)});
+  }
   return with_token(global, renew, [&](const Hold& hold, const lock::EntryList& owned) {
     if (renew.ttl || !owned.entries.empty())
       return report_lease(global, hold,
@@ -78,17 +89,20 @@ int execute(const Global& global, const Renew& renew) {
 
 struct RenewFlags : HoldFlags {
   std::string ttl;
+  bool is_stopping = false;
 
   void declare(Flags& flags) {
     HoldFlags::declare(flags);
     declare_owner(flags);
     flags.value("-t,--ttl", ttl, "DURATION",
                 "New lease, counted from now (default: as acquired, at least 60s)");
+    flags.toggle("--stopping", is_stopping, "Keep a broken lock blocked for this time; needs --token");
   }
   Action read(const Global& global) const {
+    if (is_stopping && token.empty()) throw UsageError("--stopping needs the --token of the broken hold");
     const auto length = read_ttl(ttl, "60s", lock::widest_limits(lock::Limits()).ttl_max);
-    return action_for(global,
-                      Renew{HoldFlags::read(global), ttl.empty() ? std::nullopt : std::optional(length)});
+    return action_for(global, Renew{HoldFlags::read(global),
+                                    ttl.empty() ? std::nullopt : std::optional(length), is_stopping});
   }
 };
 

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "cli/common/printable.hpp"
+#include "cli/lockctl/cluster/endless_hold.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/suggested_command.hpp"
-#include "cli/lockctl/run/endless_hold.hpp"
 
 namespace lockctl {
 namespace {

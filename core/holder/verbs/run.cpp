@@ -24,7 +24,7 @@ class GrantedRun {
     const auto& granted = grant_.granted;
     Work work{held_,
               granted,
-              lease_of(process_.driver(), token(), granted.ends_by),
+              lease_of(process_.driver(), grant_.name, token(), held_.ttl, granted.ends_by),
               {held_.ttl, plan, requested_.warn_when_lost}};
     work.timing.plan = fit_plan(work.timing, process_.driver(), granted, process_.now());
     CommandOutcome outcome{CommandOutcome::Kind::not_started, kFailed};

@@ -216,6 +216,27 @@ void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, boo
   ctx.locks.add_block(token, std::move(block));
 }
 
+// The lock delay of a run is the time before its next attempt, and has other rules.
+void owe_delay(Context& ctx, Token token) {
+  if (!ctx.head.rules().delays_after_stops) return;
+  if (ctx.locks.holds().contains(token)) {
+    Hold& hold = ctx.locks.edit_hold(token);
+    if (hold.lock_delay > Millis(0) && !hold.is_run()) hold.owed_until = ctx.head.stamp + hold.lock_delay;
+    return;
+  }
+  if (ctx.locks.blocks().at(token).lock_delay == Millis(0)) return;
+  Block block = ctx.locks.take_block(token);
+  block.owed_until = ctx.head.stamp + block.lock_delay;
+  ctx.locks.add_block(token, std::move(block));
+}
+
+void extend_block(Context& ctx, Token token, LogTime until) {
+  Block block = ctx.locks.take_block(token);
+  block.until = std::max(block.until, until);
+  if (block.leases_end) block.leases_end = std::max(*block.leases_end, until);
+  ctx.locks.add_block(token, std::move(block));
+}
+
 void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before) {
   Block block = ctx.locks.take_block(token);
   if (not_before <= ctx.head.stamp) {
@@ -232,14 +253,17 @@ void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before) {
   ctx.locks.add_block(token, std::move(block));
 }
 
-void confirm_release(Context& ctx, Token token, SessionId session, std::optional<Sequence> acquire) {
+void confirm_release(Context& ctx, Token token, SessionId session, std::optional<Sequence> acquire,
+                     bool was_stopped) {
   const auto at = ctx.locks.blocks().find(token);
   if (at == ctx.locks.blocks().end() || at->second.entries.empty()) return;
-  const auto owed_until = at->second.owed_until;
-  auto& entries = ctx.locks.edit_block_entries(token);
-  erase_if(entries, [&](const HoldEntry& entry) {
+  const auto confirms = [&](const HoldEntry& entry) {
     return entry.session == session && entry.acquire == acquire.value_or(entry.acquire);
-  });
+  };
+  if (was_stopped && std::ranges::any_of(at->second.entries, confirms)) owe_delay(ctx, token);
+  const auto owed_until = ctx.locks.blocks().at(token).owed_until;
+  auto& entries = ctx.locks.edit_block_entries(token);
+  erase_if(entries, confirms);
   if (entries.empty()) return lift_block(ctx, token, owed_until);
   if (std::ranges::none_of(entries, &HoldEntry::is_endless)) end_block_with_leases(ctx, token);
 }

@@ -34,10 +34,15 @@ void notify_removed(Context& ctx, Token token, const HoldEntries& removed, const
 // A confirmable block also ends when every entry has confirmed its release.
 void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable,
                  std::optional<LogTime> leases_end = std::nullopt);
+// Makes the lock delay of a hold, or of its block after a break, count from now.
+void owe_delay(Context& ctx, Token token);
+// Requires a block, and never shortens it.
+void extend_block(Context& ctx, Token token, LogTime until);
 // Removes the block; if `not_before` is in the future, replaces it with a plain block until then.
 void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before);
 // One entry of a broken hold, or with nullopt every entry of the session, confirms that it has stopped.
-void confirm_release(Context& ctx, Token token, SessionId session, std::optional<Sequence> acquire);
+void confirm_release(Context& ctx, Token token, SessionId session, std::optional<Sequence> acquire,
+                     bool was_stopped = false);
 
 // Handles an expiry of LockTable.
 void expire_in_locks(Context& ctx, const Expiry& expiry);

@@ -95,6 +95,10 @@ Outcome confirm_by_marks(Context& ctx, const Caller& caller, const Release& requ
   return Released{.is_deferred = ended.empty(), .has_marks = left != nullptr && has_marks(left->entries)};
 }
 
+bool is_after_stop(const Release& request) {
+  return request.was_stopped && request.entry && !request.sets_marks;
+}
+
 // Only one entry ends, because a script that locks for itself may run under another that holds the lock.
 Outcome release_entry(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
   if (is_refused_as_nested(ctx, request, hold)) return refusal(Code::entry_not_named, request.name);
@@ -112,6 +116,7 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
   const std::string by = is_own ? "" : "by " + std::string(caller.session.who.view());
   const std::string notice = is_own ? "" : "released " + by;
   const bool is_last = std::ranges::all_of(hold.entries, ends);
+  if (is_after_stop(request)) owe_delay(ctx, request.token);
   if (is_last) {
     end_hold(ctx, request.token,
              {EndReason::released, entry.session, by, notice, caller.id, false, request.has_failed});
@@ -142,7 +147,7 @@ Outcome release_broken(Context& ctx, const Caller& caller, const Release& reques
   const DetachedEntry id{entry->session, entry->acquire};
   ctx.locks.remember_in_block(request.token, record_of(ctx, request, *entry));
   confirm_release(ctx, request.token, id.session,
-                  id.session == caller.id ? std::nullopt : std::optional(id.acquire));
+                  id.session == caller.id ? std::nullopt : std::optional(id.acquire), is_after_stop(request));
   return Released{};
 }
 
@@ -194,7 +199,26 @@ void confirm_without_notice(Context& ctx, SessionId session, const Leave& reques
   } else if (const LockState* lock = ctx.locks.find(request.name)) {
     for (const Blocked& one : lock->blocked_by) search(one.token, ctx.locks.blocks().at(one.token));
   }
-  if (found) confirm_release(ctx, found, session, request.acquire);
+  if (found) confirm_release(ctx, found, session, request.acquire, request.was_stopped);
+}
+
+// The owner's next request must not get an entry that is about to end.
+void mark_released(Context& ctx, const Renew& request) {
+  for (HoldEntry& entry : ctx.locks.edit_hold(request.token).entries) {
+    if (id_of(entry) != request.entry) continue;
+    entry.is_endless = false;
+    entry.terms.owner = {};
+  }
+}
+
+Outcome keep_blocked(Context& ctx, const Caller& caller, const Renew& request) {
+  const Block* block = find_broken(ctx.locks, request.name, request.token);
+  if (block == nullptr) return NotHeld{};
+  if (!ctx.may_use(block->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
+  const LogTime end = ctx.head.stamp + std::min(request.ttl, ctx.head.limits.ttl_max);
+  extend_block(ctx, request.token, end);
+  return Renewed{Lease{ctx.head.stamp, end}};
 }
 
 RunEnd run_end_of(const Leave& request, const Header& head) {
@@ -228,7 +252,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
 Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
   std::erase_if(caller.session.taken, [&](const TakenEntry& entry) {
     if (entry.acquire != request.acquire) return false;
-    confirm_release(ctx, entry.token, caller.id, entry.acquire);
+    confirm_release(ctx, entry.token, caller.id, entry.acquire, request.was_stopped);
     return true;
   });
   const auto at = caller.session.entries.find(request.acquire);
@@ -241,6 +265,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
     if (id_of(entry) == DetachedEntry{caller.id, request.acquire} && is_kept_for_owner(entry))
       return refusal(Code::entry_has_owner, entry.terms.owner.view());
   }
+  if (request.was_stopped) owe_delay(ctx, token);
   ctx.locks.remove_entries(token, ctx.sessions, [&](const HoldEntry& entry) {
     return entry.session == caller.id && entry.acquire == request.acquire;
   });
@@ -294,7 +319,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
   }
   const LogTime end = latest_deadline(ctx, *hold);
   if (!request.now) block_names(ctx, request.token, *hold, end, true, latest_deadline_of_leases(ctx, *hold));
-  // The names are free by this time even if no holder confirms its release.
+  // The names are free by this time even if no holder confirms its release, unless one reports work.
   const LogTime latest =
       std::max(end + (!ctx.head.rules().blocks_keep_entries ? Millis(0) : hold->lock_delay),
                hold->owed_until.value_or(end));
@@ -305,6 +330,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
 Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   if (const auto name = check_name(request.name); !name) return name.failure();
   if (auto refused = refuse_lease(ctx.head, request.ttl)) return std::move(*refused);
+  if (request.is_stopping) return keep_blocked(ctx, caller, request);
   const Hold* held = ctx.locks.find_hold(request.name, request.token);
   if (held == nullptr) return NotHeld{};
   if (!ctx.may_use(held->by))
@@ -314,6 +340,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
     const HoldEntry* named = find_entry(ctx, caller, held->entries, request.name, request.entry);
     if (named == nullptr || !named->detached) return NotHeld{};
     confirm_grant(ctx, request.token, request.entry->session, request.entry->acquire);
+    if (request.is_released && ctx.head.rules().leases_released_entries) mark_released(ctx, request);
   } else if (!held->is_detached()) {
     return refusal(Code::renewal_of_attached);
   }

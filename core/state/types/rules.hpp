@@ -206,6 +206,10 @@ struct Rules {
 
   // Only a `ttl_max` below its default limits a request without expiry. Before, any other value did.
   bool ignores_raised_ttl_max = level >= base::kLevelSeventh;
+  // An entry whose release waits for its work has a lease and no owner.
+  bool leases_released_entries = level >= base::kLevelSeventh;
+  // The lock delay follows the release of work that was canceled or stopped.
+  bool delays_after_stops = level >= base::kLevelSeventh;
 };
 
 inline const Rules& Rules::at(base::Level level) {

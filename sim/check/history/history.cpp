@@ -127,7 +127,7 @@ const char* name_of(const Op& op) {
 std::string describe(const Op& op) {
   return visit(base::Overload{
                    [](const Acquire& o) { return describe_acquire(o); },
-                   [](const Release& o) { return "release" + number("token", o.token); },
+                   [](const Release& o) { return "release" + number("token", o.token) + (o.was_stopped ? " stopped" : ""); },
                    [](const Renew& o) { return "renew" + number("token", o.token); },
                    [](const CheckHold& o) { return "check" + number("token", o.token); },
                    [](const StatusSet& o) { return describe_set(o); },
@@ -142,7 +142,7 @@ std::string describe(const Op& op) {
                    [](const Get&) { return std::string("get"); },
                    [](const Put& o) { return "put " + quoted(o.value); },
                    [](const Append& o) { return "append " + quoted(o.value); },
-                   [](const Leave& o) { return "leave" + number("token", o.token); },
+                   [](const Leave& o) { return "leave" + number("token", o.token) + (o.was_stopped ? " stopped" : ""); },
                    [](const Downgrade& o) { return "downgrade" + number("token", o.token); },
                    [](const Break& o) { return (o.now ? "break now" : "break") + number("token", o.token); },
                    [](const Once&) { return std::string("once"); },

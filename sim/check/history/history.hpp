@@ -43,6 +43,7 @@ struct Acquire {
 // Gives back one entry of a hold that may have been entered several times.
 struct Leave {
   Token token = 0;
+  bool was_stopped = false;  // From level 7, the lock delay follows.
   bool operator==(const Leave&) const = default;
 };
 struct Downgrade {
@@ -57,6 +58,7 @@ struct Break {
 };
 struct Release {
   Token token = 0;
+  bool was_stopped = false;  // as in a Leave
   bool operator==(const Release&) const = default;
 };
 struct Renew {
@@ -362,6 +364,12 @@ std::optional<Token> token_in(const Op& op) {
   };
   (look(get_if<Ops>(&op)), ...);
   return token;
+}
+
+inline bool ends_stopped_work(const Op& op) {
+  const auto* release = get_if<Release>(&op);
+  const auto* leave = get_if<Leave>(&op);
+  return (release != nullptr && release->was_stopped) || (leave != nullptr && leave->was_stopped);
 }
 
 // The outcome if it is known and of this type.

@@ -40,7 +40,8 @@ enum Part : std::uint16_t {
   kCut = 32,
   kClaim = 64,
   kPinned = 128,
-  kRetryDelay = 256
+  kRetryDelay = 256,
+  kStopped = 512
 };
 
 // These flags share a byte with the kind of a transaction's step.
@@ -397,7 +398,8 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |
                      (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) |
                      (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0) | (has_claim ? kClaim : 0) |
-                     (acquire && acquire->is_pinned ? kPinned : 0) | (retry_delay_ms > 0 ? kRetryDelay : 0);
+                     (acquire && acquire->is_pinned ? kPinned : 0) | (retry_delay_ms > 0 ? kRetryDelay : 0) |
+                     (ends_stopped_work(operation.op) ? kStopped : 0);
   out.field(static_cast<std::uint64_t>(parts));
   out.field(static_cast<std::int64_t>(distance(before, operation.start)));
   if (operation.group) out.field(*operation.group);
@@ -429,7 +431,7 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (holds_alternative<Txn>(operation.op) && !operation.key.empty()) return false;
   std::uint64_t parts = 0;
   in.field(parts);
-  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim | kPinned | kRetryDelay))
+  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim | kPinned | kRetryDelay | kStopped))
     return false;
   std::int64_t difference = 0;
   in.field(difference);
@@ -469,6 +471,11 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
     auto* acquire = get_if<Acquire>(&operation.op);
     if (!acquire) return false;
     acquire->is_pinned = true;
+  }
+  if (parts & kStopped) {
+    if (auto* release = get_if<Release>(&operation.op)) release->was_stopped = true;
+    if (auto* leave = get_if<Leave>(&operation.op)) leave->was_stopped = true;
+    if (!ends_stopped_work(operation.op)) return false;
   }
   if (!(parts & kEnd)) return !(parts & kCut);
   in.field(distance);

@@ -363,7 +363,7 @@ const std::map<std::string_view, Shape>& shapes() {
   static const std::map<std::string_view, Shape> all{
       {"acquire", {read_acquire, read_granted}},
       {"release",
-       {[](Members& a) -> Op { return Release{a.token("token")}; },
+       {[](Members& a) -> Op { return Release{a.token("token"), a.has("stopped") && a.boolean("stopped")}; },
         [](Members& r) -> Ret { return Stood{r.boolean("released")}; }}},
       {"renew",
        {[](Members& a) -> Op {
@@ -393,7 +393,7 @@ const std::map<std::string_view, Shape>& shapes() {
       {"put", {[](Members& a) -> Op { return Put{a.view("value")}; }, read_done}},
       {"append", {[](Members& a) -> Op { return Append{a.view("value")}; }, read_done}},
       {"leave",
-       {[](Members& a) -> Op { return Leave{a.token("token")}; },
+       {[](Members& a) -> Op { return Leave{a.token("token"), a.has("stopped") && a.boolean("stopped")}; },
         [](Members& r) -> Ret { return Stood{r.boolean("left")}; }}},
       {"downgrade",
        {[](Members& a) -> Op { return Downgrade{a.token("token")}; },

@@ -130,6 +130,7 @@ struct LockModel::Attempt {
     // Some of the caller's other entries may have expired just before.
     hold.some_ended |= hold.may_owe && gone.size() > 1 &&
                        std::ranges::any_of(gone, [&](const Entry& entry) { return may_be_over(entry); });
+    hold.some_ended |= hold.may_owe && ends_stopped_work(operation().op);
     hold.entries = std::move(left);
     if (!std::ranges::all_of(hold.entries, &Entry::gone)) return update_mode(hold);
     if (!hold.some_ended) return erase(token);

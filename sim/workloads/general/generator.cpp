@@ -186,14 +186,15 @@ lock::Queueing Generator::draw_queueing() {
 }
 
 void Generator::fill(lock::Release& request) {
-  auto& [name, token, entry, has_failed, reports_end, refuses_nested, record, sets_marks, is_surplus] =
-      request;
+  auto& [name, token, entry, has_failed, reports_end, refuses_nested, record, sets_marks, is_surplus,
+         was_stopped] = request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
   reports_end = token.value % 3 == 1;
   has_failed = token.value % 2 == 1;
+  was_stopped = token.value % 5 < 2;
   refuses_nested = !grant && token.value % 4 == 3;
   sets_marks = percent(Feature::marks, 70);
   is_surplus = !grant && percent(Feature::marks, 10);
@@ -210,7 +211,7 @@ static std::string remark_for(std::uint64_t number) {
 }
 
 void Generator::fill(lock::Renew& request) {
-  auto& [name, token, ttl, entry, kept_for] = request;
+  auto& [name, token, ttl, entry, kept_for, is_stopping, is_released] = request;
   const auto* grant = percent(Feature::provisional, 50) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   if (grant) entry = {grant->session, percent(10) ? grant->sequence.next() : grant->sequence};
@@ -218,6 +219,8 @@ void Generator::fill(lock::Renew& request) {
   token = target.token;
   ttl = draw_millis(tuning_.lease_ns);
   kept_for = remark_for(token.value + static_cast<std::uint64_t>(ttl.count()));
+  is_released = grant && ttl.count() % 4 == 0;
+  is_stopping = !grant && ttl.count() % 4 == 0;
 }
 
 // The client protocol cancels the requests that exist, when their call times out or is given up.
@@ -248,11 +251,12 @@ void Generator::fill(lock::ClearStatus& request) {
 }
 
 void Generator::fill(lock::Leave& request) {
-  auto& [acquire, name, has_failed, stop, warning, error_output] = request;
+  auto& [acquire, name, has_failed, stop, warning, error_output, was_stopped] = request;
   const auto* grant = draw_grant(Use::any);
   const bool exists = grant && grant->session == memory_.session;
   acquire = exists ? grant->sequence : lock::Sequence(kNeverIssued);
   has_failed = acquire.value % 2 == 1;
+  was_stopped = acquire.value % 3 == 1;
   warning = error_output = remark_for(acquire.value);
   if (exists && percent(grant->is_run ? 50 : 5)) {
     stop = lock::RunStop{static_cast<lock::StopReason>(random_.between(1, 3)), draw_code(),

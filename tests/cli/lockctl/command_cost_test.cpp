@@ -6,7 +6,7 @@
 #include <regex>
 
 #include "cli/lockctl/process/abstract_sockets.hpp"
-#include "cli/lockctl/script/watched_script.hpp"
+#include "cli/lockctl/work/watched_script.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {
@@ -151,9 +151,9 @@ TEST_F(CommandCost, AScriptIsNotScannedUntilItHasExited) {
   create("pipe");
   const pid_t job = written_pid("job");
   EXPECT_EQ(script.wait().code, 0);
-  EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.keepers().size() == 1; }));
+  EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.list().size() == 1; }));
   ::kill(job, SIGKILL);
-  EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.is_work_over(); }));
+  EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.is_over(); }));
   ::close(watched.descriptor());
 }
 

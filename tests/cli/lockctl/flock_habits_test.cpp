@@ -126,7 +126,7 @@ TEST(FlockForms, ThatAreInvalidAreExplained) {
   EXPECT_EQ(ctl({"acquire", "/var/lock/x"}).code, 2);
   const auto descriptor = ctl({"run", "-n", "9"});
   EXPECT_EQ(descriptor.code, 125);
-  EXPECT_TRUE(mentions(descriptor.err, "lockctl acquire NAME")) << descriptor.err;
+  EXPECT_TRUE(mentions(descriptor.err, "lockctl acquire --while-pid $$ NAME")) << descriptor.err;
 }
 
 }  // namespace

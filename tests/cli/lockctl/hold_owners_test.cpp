@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "tests/cli/lockctl_world.hpp"
 
 namespace lockctl {

@@ -133,7 +133,7 @@ TEST_F(HolderContract, OnlyAReleaseByAnotherProcessIsALoss) {
 
   auto robbed = start(acquire + "echo $t >$F.token; sleep 60");
   ASSERT_EQ(world::ctl({"release", name_, "--token", std::to_string(written_pid("token"))}).code, 0);
-  EXPECT_THAT(robbed.wait().err, HasSubstr("was lost: released by"));
+  EXPECT_THAT(robbed.wait().err, HasSubstr("release: released from outside its script"));
 }
 
 TEST_F(HolderContract, TheLockOfAKilledScriptLastsUntilItsCommandHasEnded) {

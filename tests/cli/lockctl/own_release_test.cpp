@@ -121,7 +121,8 @@ TEST_F(OwnEntry, AnInnerRunIsNearerThanTheScript) {
 TEST_F(OwnEntry, AScriptThatDowngradesLeavesItsJobExclusive) {
   write_helper("--while-pid $$");
   const auto end =
-      start_script(acquire_ + "bash $F.helper job >$F.log 2>&1 & await job; $L downgrade $N && $L release $N")
+      start_script(acquire_ +
+                   "bash $F.helper job >$F.log 2>&1 & await job; $L downgrade $N && $L release --now $N")
           .wait();
   ASSERT_EQ(end.code, 0) << end.err;
   ASSERT_TRUE(gets_entries(1));
@@ -336,7 +337,7 @@ TEST_F(OwnEntry, ParallelJobsWithPlainEntriesReleaseTheirOwn) {
 TEST_F(OwnEntry, AScriptThatHasReleasedWaitsForItsJob) {
   write_helper("");
   create("sh", ". $F.steps; exec 3< <(:) 4>/dev/fd/3; " + acquire_ +
-                   "bash $F.helper job 3<&- & await job; $L release $N --token $t; "
+                   "bash $F.helper job 3<&- & await job; $L release --now $N --token $t; "
                    "$L -q run -n $N -- true; echo $?; touch $F.job.go; wait $!");
   const auto end = start("bash $F.sh").wait();
   EXPECT_EQ(end.out, "124\n");

@@ -279,6 +279,65 @@ TEST_F(PlainAcquire, AnOrphanKeepsAReleasedLockOnlyForAWhile) {
   create("finish");
 }
 
+TEST_F(PlainAcquire, AnOwnerThatHasReleasedWaitsForTheRemainingWork) {
+  const auto end = start_in("bash", R"sh(
+    $L acquire --owner $N $N >/dev/null; sh $F.job >/dev/null 2>&1 & await work; $L release --owner $N $N
+    $L -q acquire -n --owner $N $N; echo $?; touch $F.finish
+    $L -q acquire -w 20s --owner $N $N >/dev/null; echo $?; wait)sh")
+                       .wait();
+  EXPECT_EQ(end.out, "124\n0\n") << end.err;
+  EXPECT_TRUE(stays_held());
+  EXPECT_TRUE(has_no_expiry());
+  release_holder();
+}
+
+// The end of a container kills the process that waits for the work.
+TEST_F(PlainAcquire, AReleasedLockHasALeaseAndNamesItsWork) {
+  const auto end =
+      start_in("bash", "$L acquire $N; sh $F.job >/dev/null 2>&1 & await work; $L release $N").wait();
+  ASSERT_EQ(end.code, 0) << end.err;
+  EXPECT_LE(status()["holder"]["left_ms"].get<std::int64_t>(), 60'000);
+  EXPECT_TRUE(world::eventually([&] { return status()["holder"]["kept_for"].is_string(); }));
+  release_holder();
+  EXPECT_FALSE(is_held());
+  create("finish");
+}
+
+TEST_F(PlainAcquire, AReleaseWaitsForAForegroundCommandThatIgnoresAHangup) {
+  auto script = start_in(
+      "bash",
+      "$L acquire $N; trap '$L release $N' EXIT; echo $$ >$F.script; nohup sh $F.job >/dev/null 2>&1");
+  written_pid("work");
+  ::kill(written_pid("script"), SIGTERM);
+  EXPECT_THAT(script.wait().err, HasSubstr("will be released when"));
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(PlainAcquire, AReleaseThatHasReplacedItsShellWaitsOnlyForTheJobsOfThatShell) {
+  const auto own =
+      start_in("bash", "$L acquire $N; sh $F.job >/dev/null 2>&1 & await work; exec $L release $N").wait();
+  EXPECT_THAT(own.err, HasSubstr("will be released when"));
+  create("finish");
+  ASSERT_TRUE(becomes_free());
+
+  const auto sibling = start_in("bash", R"sh(
+    ($L acquire $N; touch $F.acquired; await work; exec $L release $N) & first=$!
+    await acquired; sh $F.job & wait $first; is_free; code=$?; touch $F.finish; exit $code)sh")
+                           .wait();
+  EXPECT_EQ(sibling.code, 0);
+  EXPECT_EQ(sibling.err, "");
+}
+
+TEST_F(PlainAcquire, AFormerHolderWritesAStatusAfterItsReleaseHasFailed) {
+  const auto end = start_in("bash", R"sh(
+    $L -q break --now $N --token $($L acquire $N) --reason test
+    $L status $N --set done; echo $?; $L release $N; echo $?; $L status $N --set done >/dev/null; echo $?)sh")
+                       .wait();
+  EXPECT_EQ(end.out, "1\n1\n0\n") << end.err;
+}
+
 TEST_F(PlainAcquire, AReleaseDoesNotWaitForAJobThatWaitsForTheLock) {
   const auto end =
       start_in("bash", "$L acquire $N; ($L -q run -w 20s $N -- true; exit) & $L release $N; wait $!").wait();

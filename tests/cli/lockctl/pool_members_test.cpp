@@ -77,8 +77,9 @@ TEST_F(PoolVerb, AMemberIsAnOrdinaryLock) {
   EXPECT_EQ(json::parse(out("lockctl -o json acquire --pool 2/rigs"))["names"], json({"a", "b"}));
   const auto busy = shell("lockctl run -w 50ms -E 9 --pool rigs -- true");
   EXPECT_EQ(busy.code, 9);
-  EXPECT_THAT(busy.err,
-              ContainsRegex("no member of pool rigs was acquired within 50ms: a is held .* pool ls rigs"));
+  EXPECT_THAT(
+      busy.err,
+      ContainsRegex("no member of pool rigs was acquired within 50ms: a is held .* release a --token"));
 }
 
 TEST_F(PoolVerb, TheHolderOfADrainedMemberFinishes) {
@@ -127,7 +128,8 @@ TEST_F(PoolVerb, AWaiterListsNoMembersUnlessOneIsDrained) {
 TEST_F(PoolVerb, AWaiterIsToldWhyMembersAreDrainedAndGetsANewOne) {
   out("lockctl pool add rigs c d && lockctl pool drain rigs b,c,d --reason moving && lockctl acquire a");
   EXPECT_THAT(shell("lockctl run -n --pool rigs -- true").err,
-              ContainsRegex("a is held .*; b is drained .moving., c is drained .moving., and 1 more; see"));
+              ContainsRegex("a is held .*; b is drained .moving., c is drained .moving., and 1 more; the "
+                            "hold of a has no expiry"));
   out("lockctl pool drain rigs a --reason broken");
   auto waiter = start("exec lockctl -v run --pool rigs -- printenv LOCKD_LOCK");
   ASSERT_TRUE(says(waiter, "waiting for a member of pool rigs: a is drained (broken), b is")) << waiter.err();

@@ -61,8 +61,10 @@ class SurvivingScript : public ScriptFixture {
   const std::string copy_address_ = testing_net::own_loopback_address() + ":7432";
   const std::string back_up_ = "; $L -q backup $F.backup";
   const std::string release_ = "$L release $N --token $t; ";
+  // Without --now, a release that may mean the entry of a job keeps the script's own.
+  const std::string release_own_ = "$L release --now $N --token $t; ";
   const std::string release_before_job_ = "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " +
-                                          release_ + ") & await job; " + release_ +
+                                          release_ + ") & await job; " + release_own_ +
                                           "touch $F.job.go; wait $!; await_renewers 0; echo alive";
   std::optional<lockd_test::Program> server_;
 };
@@ -92,9 +94,10 @@ TEST_F(SurvivingScript, ReleasesItsOwnEntryAndNotThatOfItsJob) {
 TEST_F(SurvivingScript, AJobReleasesTheEntryThatItsExitedHelperAcquired) {
   const auto inner =
       "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; ";
-  EXPECT_EQ(run_around_restore("( (hold >$F.token; true); t=$(cat $F.token)",
-                               inner + release_ + "touch $F.job.go; wait $!; await_renewers 0 ); echo alive"),
-            "alive\n");
+  EXPECT_EQ(
+      run_around_restore("( (hold >$F.token; true); t=$(cat $F.token)",
+                         inner + release_own_ + "touch $F.job.go; wait $!; await_renewers 0 ); echo alive"),
+      "alive\n");
 }
 
 TEST_F(SurvivingScript, KeepsItsRenewersIfItReleasesInARestoredCopy) {

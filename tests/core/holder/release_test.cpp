@@ -21,13 +21,19 @@ class TableShell : public Shell {
     return release(*this, {"a", lock::Token(5), true, "", is_immediate}).run();
   }
 
-  std::vector<std::string> changes;  // the origins of the released entries, or `break`
+  std::vector<std::string> changes;  // the origins of the released entries, or what else has changed
+  bool is_broken = false;
   std::set<std::string> working, pending;
 
  private:
   base::Task<client::Outcome> ask(const client::Question& question) override {
     const auto* operation = base::get_if<lock::Operation>(&question);
     if (operation == nullptr) co_return lock::Reply(list_);
+    if (const auto* renewal = base::get_if<lock::Renew>(operation)) {
+      changes.emplace_back(renewal->is_released ? "leased" : "blocked");
+      co_return is_broken && !renewal->is_stopping ? lock::Reply(lock::NotHeld{})
+                                                   : lock::Reply(lock::Renewed{});
+    }
     const auto* request = base::get_if<lock::Release>(operation);
     changes.push_back(request != nullptr ? request->record.value().origin : "break");
     co_return request != nullptr ? lock::Reply(lock::Released{}) : lock::Reply(lock::Broken{});
@@ -62,9 +68,26 @@ TEST(ReleaseRule, WaitsForWorkUnlessItIsImmediate) {
   shell.add("own", kOwnEntry);
   shell.working = {"own"};
   EXPECT_EQ(shell.run().kind, ReleaseResult::Kind::deferred);
-  EXPECT_EQ(shell.changes, Changes{});
+  EXPECT_EQ(shell.changes, Changes{"leased"});
   shell.run(true);
-  EXPECT_EQ(shell.changes, Changes{"own"});
+  EXPECT_EQ(shell.changes, (Changes{"leased", "own"}));
+}
+
+TEST(ReleaseRule, ConfirmsABreakOnlyAfterTheWork) {
+  TableShell shell;
+  shell.add("own", kOwnEntry);
+  shell.working = {"own"};
+  shell.is_broken = true;
+  EXPECT_EQ(shell.run().kind, ReleaseResult::Kind::deferred);
+  EXPECT_EQ(shell.changes, (Changes{"leased", "blocked"}));
+}
+
+TEST(ReleaseRule, LetsAnotherCallerEndAnEntryThatIsBeingReleased) {
+  TableShell shell;
+  shell.add("forgotten", {.is_abandoned = true});
+  shell.pending = {"forgotten"};
+  EXPECT_TRUE(reply_as<lock::Released>(shell.run().outcome));
+  EXPECT_EQ(shell.changes, Changes{"forgotten"});
 }
 
 TEST(ReleaseRule, NeverTakesAnOuterEntryForOneThatIsBeingReleased) {

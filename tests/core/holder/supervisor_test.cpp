@@ -23,6 +23,31 @@ TEST(Supervisor, ReportsALossIfItTerminatedTheCommandInPlaceOfAStarvedGuard) {
   EXPECT_TRUE(end.value().lost);
 }
 
+TEST(Supervisor, WaitsForUnstoppableWorkOfABrokenHoldWhileTheServersKeepItBlocked) {
+  FakeLoop loop;
+  FakeDriver driver;
+  FakeCommand command;
+  Lease::OnTaken on_taken;
+  const Lease lease{[] { return Instant{15s}; },
+                    {},
+                    [&](Lease::OnTaken its) { on_taken = std::move(its); },
+                    work_reporter(driver, "a", lock::Token(3), 15s)};
+  Supervisor supervisor(loop, command, lease, {15s, {4s, 1s}}, [](const Notice&) {});
+  std::optional<CommandEnd> end;
+  supervisor.start(store_in(end));
+  on_taken("broken");
+  command.send(OutOfTime{KillStage::kill});
+  command.send(Stuck{1});
+  for (int round = 0; round < 10; ++round) {
+    loop.pass(6s);
+    EXPECT_TRUE(driver.finish<lock::Renew>(lock::Reply(lock::Renewed{}), loop.now() + 15s).is_stopping);
+  }
+  loop.pass(14s);
+  EXPECT_FALSE(end);
+  loop.pass(1s);
+  EXPECT_TRUE(end.value().lost);
+}
+
 TEST(Supervisor, ReadsNoReportAfterItsDestruction) {
   FakeLoop loop;
   FakeCommand command;

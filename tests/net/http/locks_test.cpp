@@ -90,9 +90,9 @@ TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {
 
 TEST(HttpLocks, WithAnOwnerAreFoundByIt) {
   const Servers servers;
-  const auto token = servers.call("POST", "/v1/locks/a?owner=job-7").json()["token"];
+  const auto token = servers.call("POST", "/v1/locks/a?owner=job-7&lease=1m").json()["token"];
   ASSERT_TRUE(token.is_number());
-  const auto again = servers.call("POST", "/v1/locks/a", R"({"owner": "job-7"})").json();
+  const auto again = servers.call("POST", "/v1/locks/a", R"({"owner": "job-7", "lease": "1m"})").json();
   EXPECT_EQ(again["token"], token);
   EXPECT_EQ(again["entries"], 1);
   EXPECT_EQ(servers.call("POST", "/v1/locks/a?owner=job-8").code(), "held");
@@ -152,7 +152,7 @@ TEST(HttpLocks, AreWaitedFor) {
   const auto name = fresh_name();
   const auto first = server().call("POST", lock_path(name));
   Wire waiting(server().http_port());
-  waiting.send(request("POST", lock_path(name), R"({"wait": "1m"})"));
+  waiting.send(request("POST", lock_path(name), R"({"wait": "1m", "lease": "1m"})"));
   while (server().call("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
   server().call("DELETE", held_as(name, first));
   const auto second = waiting.response();

@@ -20,7 +20,7 @@
 #include "cli/lockctl/dev/relay/cluster_relay.hpp"
 #include "cli/lockctl/process/background.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/process/process_names.hpp"
+#include "cli/lockctl/work/process_names.hpp"
 #include "net/server/connection_budget.hpp"
 
 namespace lockctl {

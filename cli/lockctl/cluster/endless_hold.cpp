@@ -1,9 +1,9 @@
-#include "cli/lockctl/run/endless_hold.hpp"
+#include "cli/lockctl/cluster/endless_hold.hpp"
 
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/suggested_command.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/calls.hpp"
 #include "net/client/client_driver.hpp"
 

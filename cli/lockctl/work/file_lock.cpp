@@ -1,4 +1,4 @@
-#include "cli/lockctl/process/file_lock.hpp"
+#include "cli/lockctl/work/file_lock.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -12,7 +12,6 @@
 #include <sys/stat.h>
 
 #include "cli/common/procfs.hpp"
-#include "core/base/parse_integer.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -62,18 +61,6 @@ std::string directory_of(pid_t process, const char* name) {
   return cli::procfs_path() + "/" + std::to_string(process) + "/" + name + "/";
 }
 
-// Returns the names that are numbers, or none if the directory cannot be read.
-std::vector<int> numbers_in(const std::string& directory) {
-  std::vector<int> numbers;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
-       entry.increment(error)) {
-    if (const auto number = base::parse_integer<int>(entry->path().filename().string()))
-      numbers.push_back(*number);
-  }
-  return numbers;
-}
-
 }  // namespace
 
 int lock_file(int descriptor, FileLockMode mode, std::optional<base::Duration> wait) {
@@ -121,18 +108,9 @@ bool has_same_file(pid_t process, int descriptor, int own) {
 }
 
 bool has_locked(pid_t process, int file) {
-  return std::ranges::any_of(numbers_in(directory_of(process, "fdinfo")), [&](int descriptor) {
-    return lock_of(process, descriptor) != FileLockMode::none && has_same_file(process, descriptor, file);
+  return std::ranges::any_of(cli::numbers_in_proc(std::to_string(process) + "/fd"), [&](int descriptor) {
+    return has_same_file(process, descriptor, file) && lock_of(process, descriptor) != FileLockMode::none;
   });
-}
-
-std::vector<cli::Process> find_lockers(int file) {
-  std::vector<cli::Process> lockers;
-  for (const pid_t pid : numbers_in(cli::procfs_path())) {
-    if (const auto process = has_locked(pid, file) ? cli::find_process(pid) : std::nullopt)
-      lockers.push_back(*process);
-  }
-  return lockers;
 }
 
 int open_again(int descriptor, int access) {

@@ -1,14 +1,18 @@
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <chrono>
 #include <csignal>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <linux/kcmp.h>
 #include <string>
 #include <string_view>
+#include <sys/syscall.h>
 #include <thread>
 #include <tuple>
 #include <unistd.h>
@@ -58,15 +62,11 @@ std::optional<std::uint64_t> pipe_behind(const std::filesystem::path& descriptor
   return pipe;
 }
 
-}  // namespace
-
 bool reads_null_device(pid_t pid) {
   return link_target(proc_path(pid, "fd/0")) == "/dev/null";
 }
 
-bool is_daemon(const cli::Process& process, pid_t session) {
-  return process.session != session;
-}
+}  // namespace
 
 bool is_hidden(pid_t pid) {
   std::error_code error;
@@ -172,17 +172,42 @@ OpenPipes open_pipes_of(pid_t pid) {
   return pipes;
 }
 
+// A background job ignores SIGINT and SIGQUIT, and has /dev/null as its input unless that is redirected
+// (POSIX, Shell Command Language §2.9.3). The shell itself may be such a job. bash catches SIGINT for a
+// moment before each wait, and throughout a function that is a job. It ignores SIGQUIT, except in its
+// subshells.
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell) {
-  // fish blocks the signal; the others ignore it.
-  for (const std::string_view mask : {"SigIgn:", "SigBlk:"}) {
-    if (!has_signal_in(child.pid, mask, SIGINT)) continue;
-    // A shell blocks signals while it starts a command, and may not have run since.
-    if (has_signal_in(shell.pid, mask, SIGINT)) await_idle(shell.pid);
-    return has_signal_in(shell.pid, mask, SIGINT) ? JobKind::unknown : JobKind::background;
+  const bool ignores_interrupt = ignores_signal(child.pid, SIGINT), reads_null = reads_null_device(child.pid);
+  const bool is_redirected = reads_null && !reads_null_device(shell.pid);
+  if (reads_null && (ignores_interrupt || cli::is_plain_fork(child.pid)) &&
+      ignores_signal(child.pid, SIGQUIT) &&
+      (is_redirected || ::syscall(SYS_kcmp, child.pid, shell.pid, KCMP_FILE, 0, 0) > 0))
+    return JobKind::background;
+  // fish blocks the signal instead. Any shell blocks signals while it starts a command.
+  if (ignores_interrupt || has_signal_in(child.pid, "SigBlk:", SIGINT)) {
+    await_idle(shell.pid);
+    if (has_signal_in(shell.pid, ignores_interrupt ? "SigIgn:" : "SigBlk:", SIGINT)) return JobKind::unknown;
+    return ignores_interrupt ? JobKind::background : JobKind::like_background;
   }
   // bash restores SIGINT when it replaces a background subshell with its only command.
-  if (reads_null_device(child.pid) && !reads_null_device(shell.pid)) return JobKind::background;
+  if (is_redirected) return JobKind::like_background;
   return child.group == shell.group ? JobKind::foreground : JobKind::unknown;
+}
+
+base::Status check_kernel() {
+  const int self = static_cast<int>(::syscall(SYS_pidfd_open, ::getpid(), 0));
+  const auto descriptor = static_cast<unsigned>(self);
+  const char* missing = self < 0                                                     ? "pidfd_open"
+                        : ::syscall(SYS_pidfd_send_signal, self, 0, nullptr, 0) != 0 ? "pidfd_send_signal"
+                        : ::close_range(descriptor, descriptor, 0) != 0              ? "close_range"
+                                                                                     : nullptr;
+  if (missing == nullptr) return base::Done{};
+  const std::string why = std::strerror(errno);
+  if (self >= 0) ::close(self);
+  return base::Error{std::string("cannot watch or stop processes, because the system call ") + missing +
+                     " fails (" + why +
+                     "); use Linux 5.9 or later and a sandbox that allows the call, or `lockctl acquire` and "
+                     "`release` without --while-pid"};
 }
 
 }  // namespace lockctl

@@ -3,7 +3,7 @@
 
 #include <sys/types.h>
 
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/work/process_probe.hpp"
 
 namespace lockctl {
 

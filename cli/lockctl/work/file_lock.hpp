@@ -22,10 +22,9 @@ void unlock_file(int descriptor);
 FileLockMode lock_of(pid_t process, int descriptor);
 // Returns true if the process has the file of `own` open as `descriptor`.
 bool has_same_file(pid_t process, int descriptor, int own);
-// These look for a locked description of the file that this process has open as `file`. They miss processes
-// whose descriptors are hidden.
+// Looks for a locked description of the file that this process has open as `file`. It misses descriptors that
+// are hidden.
 bool has_locked(pid_t process, int file);
-std::vector<cli::Process> find_lockers(int file);
 
 // Opens another description of the same file, even if it has been deleted. It is closed on exec. Returns -1
 // and sets errno on failure.

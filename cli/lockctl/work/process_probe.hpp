@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cli/common/process.hpp"
+#include "core/base/result.hpp"
 
 namespace lockctl {
 
@@ -28,9 +29,6 @@ std::string command_name_of(pid_t pid);
 // Returns the text of /proc/PID/cgroup.
 std::string control_groups_of(pid_t pid);
 bool ignores_signal(pid_t pid, int signal);
-bool reads_null_device(pid_t pid);
-// Returns true if a process that was started under a lock in `session` is no part of the lock's work.
-bool is_daemon(const cli::Process& process, pid_t session);
 // Returns true if this user may not read the descriptors of the process.
 bool is_hidden(pid_t pid);
 // Returns text such as `411 (make), 415 (cc)`.
@@ -53,10 +51,19 @@ struct OpenPipes {
 };
 OpenPipes open_pipes_of(pid_t pid);
 
-// How a shell started its child. A shell without job control shields a background job from SIGINT and gives
-// it /dev/null as input (POSIX, Shell Command Language §2.9.3). That is visible only if the shell itself
-// differs.
-enum class JobKind { foreground, background, unknown };
+// How a shell without job control has started its child, or an ancestor of that child.
+enum class JobKind : std::uint8_t {
+  foreground,
+  unknown,
+  like_background,  // A foreground command with a redirection can look the same.
+  background
+};
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell);
+inline bool is_background_job(const cli::Process& child, const cli::Process& shell) {
+  return job_kind_of(child, shell) == JobKind::background;
+}
+
+// Fails if the kernel or a sandbox lacks a system call with which work is watched and stopped.
+base::Status check_kernel();
 
 }  // namespace lockctl

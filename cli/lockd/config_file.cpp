@@ -124,7 +124,8 @@ class ConfigReader : public CLI::ConfigBase {
     if (!file.is_valid) throw CLI::ConfigError(at(wrong->line) + wrong->message + kSyntaxHint);
     std::vector<CLI::ConfigItem> known;
     for (const auto& setting : file.settings) {
-      if (!setting.values.empty()) known.push_back(item_of(setting));
+      const auto& option = configurable_option(setting);
+      if (!setting.values.empty()) known.push_back(item_of(option, setting));
     }
     return known;
   }
@@ -149,21 +150,25 @@ class ConfigReader : public CLI::ConfigBase {
     return settings;
   }
 
-  CLI::ConfigItem item_of(const Setting& setting) const {
+  const CLI::Option& configurable_option(const Setting& setting) const {
     const auto* option = option_of(app_, setting.name);
     if (!option) throw CLI::ConfigError(at(setting.line) + unknown(setting.name));
     if (!option->get_configurable())
       throw CLI::ConfigError(at(setting.line) + setting.name + " is allowed only on the command line");
-    if (setting.values.size() > 1 && !is_list(*option)) {
+    return *option;
+  }
+
+  CLI::ConfigItem item_of(const CLI::Option& option, const Setting& setting) const {
+    if (setting.values.size() > 1 && !is_list(option)) {
       throw CLI::ConfigError(at(setting.line) + setting.name + " takes one value, not " +
                              std::to_string(setting.values.size()) + "; quote a value that contains spaces");
     }
-    if (option->empty()) origins_.set_line(option->get_lnames().front(), path(), setting.line);
+    if (option.empty()) origins_.set_line(option.get_lnames().front(), path(), setting.line);
     CLI::ConfigItem item;
     item.name = setting.name;
     item.inputs = setting.values;
     // TOML allows underscores between the digits of a number.
-    if (option->get_type_name() == "N") {
+    if (option.get_type_name() == "N") {
       for (auto& value : item.inputs) std::erase(value, '_');
     }
     return item;

@@ -20,7 +20,6 @@ namespace {
 using namespace std::chrono_literals;
 
 // 2020-01-01, UTC.
-constexpr auto k2020 = std::chrono::sys_days{std::chrono::year{2020} / 1 / 1};
 
 // No lease limit can be raised above this.
 lock::Millis longest_lease_ever() {
@@ -83,7 +82,7 @@ std::string describe_grants(const node::Remains& remains, lock::Millis grant_aft
 }
 
 base::Result<lock::Token> current_epoch(lock::Token last) {
-  return node::epoch_at(last, std::chrono::system_clock::now() - k2020);
+  return node::epoch_at(last, std::chrono::system_clock::now() - node::kEpochOrigin);
 }
 
 // The id comes from the operating system's random source.

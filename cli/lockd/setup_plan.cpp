@@ -74,6 +74,17 @@ std::string describe_mix_up(const cli::Bundle& bundle, const net::Endpoint& addr
   return {};
 }
 
+// Returns the names in the server's present certificate that the bundle's lacks. Clients may use any of them.
+std::vector<std::string> find_dropped_names(const cli::Bundle& bundle, const std::string& present) {
+  const auto file = pki::read_pem_file(present);
+  const auto before = file ? pki::describe(file.value()) : file.failure();
+  const auto after = pki::describe({"the bundle", bundle.cert});
+  if (!before || !after) return {};
+  auto names = before->front().hosts;
+  std::erase_if(names, [&](const auto& name) { return std::ranges::count(after->front().hosts, name) > 0; });
+  return names;
+}
+
 // The advertised address need not be one of this machine, as behind NAT.
 std::string listen_for(const net::Endpoint& own, const std::string& configured) {
   if (is_loopback(own)) return to_string(own);
@@ -167,6 +178,12 @@ base::Variant<SetupPlan, Failed> plan_setup(cli::Bundle bundle, const SetupReque
   if (!credentials) return unusable(credentials.error());
   if (const auto mix_up = describe_mix_up(bundle, own.value(), present); !mix_up.empty() && !request.force)
     return Failed{mix_up + "; use the right bundle, or --force if that is intended", EX_CONFIG};
+  if (const auto names = find_dropped_names(bundle, present["cert"]); !names.empty() && !request.force) {
+    return Failed{"the bundle's certificate lacks " + cli::join(names, ", ") +
+                      ", which this server's has; repeat `lockctl cluster init` with --san " +
+                      cli::join(names, " --san ") + ", or use --force if that is intended",
+                  EX_CONFIG};
+  }
 
   auto wanted = wanted_settings(bundle, own.value(), request, present);
   std::vector<cli::TomlAssignment> assignments{{"members", cli::toml_array(bundle.servers)},

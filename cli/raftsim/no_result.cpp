@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
+#include <map>
 
 #include "cli/common/markup.hpp"
 #include "cli/raftsim/output_file.hpp"
@@ -20,21 +20,19 @@ bool is_input(const std::string& path, const std::vector<std::string>& inputs) {
       inputs, [&](const std::string& input) { return std::filesystem::equivalent(path, input, absent); });
 }
 
-// An option may name a file of the user by mistake, so only a result replaces a file of unknown content.
-bool is_foreign(const std::string& path) {
-  if (std::error_code absent; !std::filesystem::is_regular_file(path, absent)) return false;
-  std::string begin(400, '\0');
-  std::ifstream file(path);
-  begin.resize(static_cast<std::size_t>(file.read(begin.data(), std::ssize(begin)).gcount()));
-  const auto has = [&](const char* mark) { return begin.find(mark) != std::string::npos; };
-  return !begin.empty() && !has("<title>raftsim: ") && !has("<testsuites name=\"raftsim\"") &&
-         !begin.starts_with("## raftsim: ");
-}
+using Outputs = std::map<std::string, cli::OutputKind>;  // by path
 
-// The reader of a pipe expects one document, and opening and closing the pipe would end its input.
-bool is_replaceable(const std::string& path) {
-  std::error_code absent;
-  return !std::filesystem::is_other(path, absent) && !is_foreign(path);
+// Returns the files that a command with these outlets may write.
+Outputs outputs_of(const Outlets& outlets) {
+  Outputs outputs{{outlets.junit, kJunitOutput}, {outlets.markdown, kMarkdownOutput}};
+  if (outlets.report.empty()) return outputs;
+  outputs.emplace(outlets.report + "/index.html", kPageOutput);
+  if (outlets.is_of_check) return outputs;
+  outputs.emplace(outlets.report + "/summary.md", kMarkdownOutput);
+  outputs.emplace(outlets.report + "/results.jsonl", kResultsOutput);
+  for (std::size_t i = 0; i < kExaminedMax; ++i)
+    outputs.emplace(outlets.report + "/" + failure_file(i), kFailureOutput);
+  return outputs;
 }
 
 std::string errors_page(const std::vector<CommandError>& errors) {
@@ -52,7 +50,7 @@ std::string errors_junit(const Outlets& outlets, const std::vector<CommandError>
   return junit(outlets.is_of_check ? "check" : "scenarios", cases);
 }
 
-// `type` classifies the errors in JUnit XML.
+// `type` classifies the errors in JUnit XML. Files of the user are left out.
 OutputTexts error_files(const Outlets& outlets, const std::vector<CommandError>& errors, const char* type) {
   OutputTexts files;
   if (!outlets.report.empty()) files.emplace_back(outlets.report + "/index.html", errors_page(errors));
@@ -60,6 +58,9 @@ OutputTexts error_files(const Outlets& outlets, const std::vector<CommandError>&
     files.emplace_back(outlets.report + "/summary.md", markdown(errors));
   if (!outlets.junit.empty()) files.emplace_back(outlets.junit, errors_junit(outlets, errors, type));
   if (!outlets.markdown.empty()) files.emplace_back(outlets.markdown, markdown(errors));
+  const auto outputs = outputs_of(outlets);
+  std::erase_if(
+      files, [&](const auto& file) { return !cli::check_replaceable(file.first, outputs.at(file.first)); });
   return files;
 }
 
@@ -70,15 +71,12 @@ base::Status clear_report(const Outlets& outlets, const std::vector<std::string>
   if (!std::filesystem::is_directory(outlets.report, unseen))
     return base::Error{"cannot create directory " + outlets.report + ": " +
                        (error ? error : unseen).message()};
-  if (const auto summary = outlets.report + "/summary.md"; is_replaceable(summary))
-    std::filesystem::remove(summary, unseen);
-  std::vector<std::string> names;
-  if (!outlets.is_of_check) names.emplace_back("results.jsonl");
-  for (std::size_t i = 0; i < kExaminedMax; ++i) names.push_back(failure_file(i));
-  for (const auto& name : names) {
+  Outputs earlier{{"summary.md", kMarkdownOutput}};
+  if (!outlets.is_of_check) earlier.emplace("results.jsonl", kResultsOutput);
+  for (std::size_t i = 0; i < kExaminedMax; ++i) earlier.emplace(failure_file(i), kFailureOutput);
+  for (const auto& [name, kind] : earlier) {
     const auto path = outlets.report + "/" + name;
-    if (std::filesystem::is_regular_file(path, unseen) && !is_input(path, inputs))
-      std::filesystem::remove(path, unseen);
+    if (cli::is_earlier_output(path, kind) && !is_input(path, inputs)) std::filesystem::remove(path, unseen);
   }
   return base::Done{};
 }
@@ -90,15 +88,18 @@ base::Status prepare(const Outlets& outlets, const std::vector<std::string>& inp
   auto files =
       error_files(outlets, {{"", "raftsim is still running, or it has ended early and printed the reason."}},
                   "unfinished");
-  std::erase_if(files, [&](const auto& file) { return !is_replaceable(file.first); });
+  // The reader of a pipe expects one document, and opening and closing the pipe would end its input.
+  std::error_code absent;
+  std::erase_if(files, [&](const auto& file) { return std::filesystem::is_other(file.first, absent); });
   const auto written = write_files(outlets, files);
+  for (const auto& [path, kind] : outputs_of(outlets)) {
+    if (auto replaceable = cli::check_replaceable(path, kind); !replaceable) return replaceable;
+  }
   return cleared.ok() ? written : cleared;
 }
 
 void publish_errors(const Outlets& outlets, const std::vector<CommandError>& errors) {
-  auto files = error_files(outlets, errors, "invalid");
-  std::erase_if(files, [](const auto& file) { return is_foreign(file.first); });
-  auto written = write_files(outlets, files);
+  auto written = write_files(outlets, error_files(outlets, errors, "invalid"));
   if (written.ok()) written = tell_github(outlets, github_annotations(errors), markdown(errors));
   if (!written.ok()) complain(written.error());
 }

@@ -14,8 +14,8 @@ struct CommandError {
 };
 
 // A command calls this before it reads anything. It makes the outlets say that there is no result, and fails
-// if one cannot be written. Pipes, devices, files that raftsim has not written and the command's
-// `inputs` are left alone.
+// if one cannot be written or names a file of the user. Pipes, devices and the command's `inputs` are left
+// alone.
 base::Status prepare(const Outlets& outlets, const std::vector<std::string>& inputs);
 // Writes the errors that end a command to its outlets. Requires prepare().
 void publish_errors(const Outlets& outlets, const std::vector<CommandError>& errors);

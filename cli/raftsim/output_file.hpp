@@ -5,9 +5,19 @@
 #include <streambuf>
 #include <string>
 
+#include "cli/common/output_kind.hpp"
 #include "core/base/result.hpp"
 
 namespace raftsim {
+
+inline constexpr cli::OutputKind kPageOutput{"a report of raftsim", "<!DOCTYPE html>", "<title>raftsim: "},
+    kJunitOutput{"a JUnit file of raftsim", "<?xml ", "<testsuites name=\"raftsim\""},
+    kMarkdownOutput{"a summary of raftsim", "## raftsim: "},
+    kResultsOutput{"a results file of raftsim", "{\"raftsim_results\":"},
+    kTraceOutput{"a trace", "{\"displayTimeUnit\": "},
+    kBinaryHistoryOutput{"a binary history", "\x89raftsim history"},
+    kShrunkOutput{"a shrunk scenario", "{", "\"about\": \"Shrunk from "},
+    kFailureOutput{"a saved failure", "{", "\"schedule\": {"};
 
 class OutputFile : private std::streambuf {
  public:

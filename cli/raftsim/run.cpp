@@ -25,6 +25,7 @@ namespace {
 
 struct Plan {
   std::vector<sim::Results> all;
+  std::vector<CommandError> invalid;  // These files do not keep the others from running.
   std::optional<base::Duration> budget;
   Shard shard;
   bool sharded = false;
@@ -47,11 +48,12 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
   auto files = read_scenario_files(asked.files, settings_of(asked.vary));
   if (!asked.vary.empty() && (asked.files.size() > 1 || files.front().path != files.back().path))
     return complain("--vary takes one scenario file"), kUsage;
-  std::vector<CommandError> invalid;
   for (const auto& [file, scenario] : files) {
-    if (!scenario.ok()) invalid.push_back({file, scenario.error()});
+    if (!scenario.ok()) plan.invalid.push_back({file, scenario.error()});
   }
-  if (!invalid.empty()) return publish_errors(asked.outlets, invalid), kUsage;
+  std::erase_if(files, [](const ScenarioFile& file) { return !file.scenario.ok(); });
+  if (files.empty() || (!plan.invalid.empty() && !asked.vary.empty()))
+    return publish_errors(asked.outlets, plan.invalid), kUsage;
   for (auto& [file, scenario] : files) {
     if (asked.program.empty() && real::has_only_copies(scenario.value()))
       return complain(file + " has no workload; add one, or run your own program with `--real -- PROGRAM`"),
@@ -91,9 +93,9 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
   const auto clashes = name_clashes(scenarios);
   for (const auto& clash : clashes) {
     complain(clash);
-    invalid.push_back({"", clash});
+    plan.invalid.push_back({"", clash});
   }
-  if (!invalid.empty()) return publish_errors(asked.outlets, invalid), kUsage;
+  if (!clashes.empty()) return publish_errors(asked.outlets, plan.invalid), kUsage;
   if (plan.all.empty()) return complain("no scenario to run: all were skipped"), kUsage;
   return std::nullopt;
 }
@@ -191,6 +193,18 @@ void run_for(const Gathering& how, const RunAsked& asked, Plan& plan) {
   }
 }
 
+// Each stands for a scenario without a verdict, so that no report and no merge of shards says "pass".
+void add_invalid_files(const Gathering& how, const RunAsked& asked, Plan& plan) {
+  for (const auto& [file, message] : plan.invalid) {
+    auto& results = plan.all.emplace_back();
+    results.scenario.name = results.scenario.file = file;
+    results.scenario.seeds.clear();
+    results.summary.inconclusive.push_back("invalid file: " + message);
+    if (how.file) how.file->scenario(results.scenario);
+    asked.json ? print_json(results) : print_text(results, /*coverage=*/false);
+  }
+}
+
 }  // namespace
 
 // Why fewer seeds than were asked for have run; nothing: as many have.
@@ -205,6 +219,8 @@ std::string cut_short(const Plan& plan, const Totals& totals) {
 int run(const RunAsked& asked) {
   if (const auto ready = prepare(asked.outlets, asked.files); !ready.ok())
     return complain(ready.error()), kUsage;
+  if (const auto free = cli::check_replaceable(asked.trace, kTraceOutput); !free)
+    return complain(free.error()), kUsage;
   if (!asked.program.empty() && !asked.real)
     return complain("'" + asked.program.front() +
                     "' is no scenario, and a program needs a real cluster; add --real"),
@@ -214,7 +230,8 @@ int run(const RunAsked& asked) {
   if (asked.real) {
     std::vector<sim::Scenario> scenarios;
     for (auto& results : plan.all) scenarios.push_back(std::move(results.scenario));
-    return run_real(asked, scenarios);
+    const int code = run_real(asked, scenarios);
+    return plan.invalid.empty() ? code : kUsage;
   }
   std::optional<OutputFile> trace;
   if (!asked.trace.empty()) {
@@ -235,6 +252,7 @@ int run(const RunAsked& asked) {
   } else {
     run_all(how, asked, plan);
   }
+  add_invalid_files(how, asked, plan);
   if (out) {
     if (const auto written = out->flush(); !written.ok()) return complain(written.error()), kInternal;
   }
@@ -250,7 +268,7 @@ int run(const RunAsked& asked) {
   if (!asked.json && plan.sharded && !plan.all.front().scenario.swarm)
     print_out("this is one shard; run `raftsim report` on all shards to check `require`\n");
   std::fflush(stdout);
-  const auto code = code_of(worst(plan.all));
+  const auto code = plan.invalid.empty() ? code_of(worst(plan.all)) : kUsage;
   if (const auto published = publish(asked.outlets, plan.all); !published.ok())
     return complain(published.error()), code == kPass ? kInternal : code;
   if (trace) {

@@ -67,6 +67,8 @@ int shrink(const ShrinkAsked& asked) {
   const auto folder = std::filesystem::path(asked.out).parent_path();
   if (std::error_code unseen; !folder.empty() && !std::filesystem::is_directory(folder, unseen))
     return complain("--out " + asked.out + ": no such directory: " + folder.string()), kUsage;
+  if (const auto free = cli::check_replaceable(asked.out, kShrunkOutput); !free)
+    return complain(free.error()), kUsage;
   const auto budget = base::parse_duration(asked.budget);
   if (!budget.ok()) return complain("--budget: " + budget.error()), kUsage;
   sim::ShrinkOptions options;

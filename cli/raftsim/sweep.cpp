@@ -39,6 +39,7 @@ std::string write_one(const SweepAsked& asked, const std::string& text, const si
   auto story = sim::story_of(text, scenario.seeds.front());
   story.schedule.flips.push_back(flip);
   const auto path = asked.out + "/" + scenario.name + "-" + std::to_string(number) + ".json";
+  if (const auto free = cli::check_replaceable(path, kFailureOutput); !free) return complain(free.error()), "";
   OutputFile out(path);
   out.stream() << sim::text_of(story);
   const auto written = out.flush();

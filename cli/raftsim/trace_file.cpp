@@ -43,7 +43,7 @@ std::string draw(const Drawn& drawn, OutputFile& file) {
 base::Result<std::string> draw_one(OutputFile& file, const std::vector<sim::Results>& all) {
   const auto drawn = choose(all);
   if (!drawn.scenario) {
-    file.stream() << "{\"traceEvents\": []}\n";
+    file.stream() << "{\"displayTimeUnit\": \"ms\", \"traceEvents\": []}\n";
     if (const auto written = file.flush(); !written.ok()) return written.failure();
     return file.path() + ": the trace is empty because no seed ran";
   }

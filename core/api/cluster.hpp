@@ -16,10 +16,13 @@ namespace lock {
 
 // Any server replies at once, about itself.
 struct GetHealth {
+  bool probes_links = false;  // The server first sends each peer a large message, which can take seconds.
+  std::string padding = {};   // makes this request such a message
   bool operator==(const GetHealth&) const = default;
   using Replies = OneOf<struct Health>;
   static constexpr Traits kTraits{.has_small_reply = true};
   static constexpr base::Tag kTag{5, "get_health"};
+  FIELDS(IGNORABLE_SINCE(7, probes_links, padding));
 };
 // The expiry of a certificate that a server uses.
 struct CertificateExpiry {
@@ -58,6 +61,8 @@ struct Health {
   std::optional<ServiceState> state = {};
   std::int64_t wall_time_us = 0;           // since the Unix epoch
   std::vector<std::string> consoles = {};  // the URLs of the members' web consoles, as far as they are known
+  // With GetHealth::probes_links: the addresses of the peers that receive small messages, but no large one.
+  std::vector<std::string> lossy_links = {};
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
@@ -65,7 +70,7 @@ struct Health {
          IGNORABLE_SINCE(3, redis_address, unused, empty, caught_up, waiting_for, grace_left, voters,
                          changing, can_lose),
          IGNORABLE_SINCE(4, process, cluster_name, list_differences, state), IGNORABLE_SINCE(5, wall_time_us),
-         IGNORABLE_SINCE(6, consoles));
+         IGNORABLE_SINCE(6, consoles), IGNORABLE_SINCE(7, lossy_links));
 };
 
 struct GetSettings {
@@ -227,6 +232,15 @@ struct CountQuotas {
   bool operator==(const CountQuotas&) const = default;
   static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{22, "count_quotas", base::kLevelFourth};
+};
+// Relates the log clock, which stands still in an outage, to the wall clock. The group's leader proposes it.
+struct SetWallClock {
+  std::int64_t offset = 0;  // milliseconds since 1970, minus the log time
+  std::uint64_t epoch = 0;  // Counters that have started from the clock continue above this.
+  bool operator==(const SetWallClock&) const = default;
+  static constexpr Traits kTraits{.needs_leader = true};
+  static constexpr base::Tag kTag{24, "set_wall_clock", base::kLevelSeventh};
+  FIELDS(offset, epoch);
 };
 
 }  // namespace lock

@@ -91,6 +91,19 @@ bool has_last_period_failed(const Job& job, std::optional<std::int64_t> retried)
   return last != entries.rend() && last->state != PeriodState::done;
 }
 
+// A period in the future has run on a machine with a fast clock, and must not hide that the job is late.
+std::int64_t end_of_last_period(const Job& job, std::int64_t now) {
+  const auto has_begun = [&](std::int64_t begins, std::int64_t ends) {
+    return between(now, begins) <= std::max<Millis>(between(begins, ends) / 2, 1min);
+  };
+  if (!job.periods || has_begun(job.period.begins, job.period.ends)) return job.period.ends;
+  const auto& entries = job.periods->entries;
+  const auto last = std::find_if(entries.rbegin(), entries.rend(), [&](const PeriodEntry& entry) {
+    return entry.attempts > 0 && has_begun(entry.begins, entry.ends);
+  });
+  return last != entries.rend() ? last->ends : job.period.ends;
+}
+
 // A maximum hold time states how long a run may take, and ends the run then.
 bool is_overlong(const Job& job, const JobRun& run) {
   if (job.options && job.options->max_hold) return run.duration > *job.options->max_hold;
@@ -109,8 +122,9 @@ const char* JobHealth::name() const {
 
 JobHealth health_of(const Job& job, std::int64_t now) {
   JobHealth health;
-  health.due = std::max(job.period.ends, job.resumes.value_or(job.period.ends));
-  if (job.overdue && *job.overdue >= job.period.ends) health.due = *job.overdue;
+  const auto ends = end_of_last_period(job, now);
+  health.due = std::max(ends, job.resumes.value_or(ends));
+  if (job.overdue && *job.overdue >= ends) health.due = *job.overdue;
   if (job.periods) health.failed_periods = failed_periods(*job.periods);
   const auto retried = retried_period(job, now);
   std::erase(health.failed_periods, retried);

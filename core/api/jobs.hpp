@@ -31,6 +31,10 @@ inline bool have_other_zones(std::string_view schedule, std::string_view other) 
   return !a.empty() && !b.empty() && a != b;
 }
 
+// The option that the same refusal names if Job::refuses_schedule() returns true.
+inline constexpr std::string_view kNewerScheduleOption = "the newer schedule";
+inline constexpr std::size_t kFormerSchedulesMax = 4;
+
 // With Once::period, these are the candidates among which the state machine chooses the period to run: the
 // oldest one without a result. If all have one, the reply is the result of Once::period.
 struct PeriodClaim {
@@ -41,8 +45,9 @@ struct PeriodClaim {
   // The leader sets this to a number that changes with every election and after every pause that it notices.
   // While it stays the same, the log clock has not stood still for a second.
   std::uint64_t tenure = 0;
+  std::optional<std::int64_t> next_ends = {};  // the end of the period after Once::period
   bool operator==(const PeriodClaim&) const = default;
-  FIELDS(missed, again, grace, IGNORABLE_SINCE(5, delay_max, tenure));
+  FIELDS(missed, again, grace, IGNORABLE_SINCE(5, delay_max, tenure), IGNORABLE_SINCE(7, next_ends));
 
   bool is_valid_for(const Period& current) const {
     if (again) return missed.empty() && again->begins < again->ends;
@@ -197,13 +202,19 @@ struct Job {
   std::optional<std::int64_t> resumes = {};  // No run is due before this.
   // A run was late for this time when a pause began. It counts until `period` has passed it.
   std::optional<std::int64_t> overdue = {};
+  std::vector<Period> former = {};  // the last period of each schedule that was replaced, oldest first
+  std::int64_t in_use_until = 0;    // By then the schedule has missed a period, unless it is called again.
   bool operator==(const Job&) const = default;
   FIELDS(period, runs, result, last_success, IGNORABLE_SINCE(4, periods, clock, options, pause, resumes),
-         IGNORABLE_SINCE(5, overdue));
+         IGNORABLE_SINCE(5, overdue), IGNORABLE_SINCE(7, former, in_use_until));
 
   // Returns the active run, or null.
   const JobRun* running() const {
     return !runs.empty() && runs.back().state == "running" ? &runs.back() : nullptr;
+  }
+  // Two crontabs would otherwise replace each other's schedule, and the job would run by both.
+  bool refuses_schedule(std::string_view schedule, std::int64_t now) const {
+    return now < in_use_until && std::ranges::find(former, schedule, &Period::schedule) != former.end();
   }
   bool is_paused(std::int64_t now) const { return pause && (!pause->until || now < *pause->until); }
 };

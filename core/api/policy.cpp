@@ -239,10 +239,14 @@ std::size_t Policy::member_count() const {
   return count;
 }
 
-Checked<> Policy::change(const std::vector<PolicyChange>& changes, LogTime now) {
+Checked<> Policy::change(const std::vector<PolicyChange>& changes, LogTime now, std::int64_t wall_time) {
+  const auto last_key = state_.last_key;
   for (const PolicyChange& change : changes) {
     const auto status = base::visit([&](const auto& one) { return apply(one, now); }, change);
     if (!status) return status;
+  }
+  for (auto& [digest, key] : state_.keys) {
+    if (key.number > last_key) key.wall_made = wall_time;
   }
   index_groups();
   index_keys();

@@ -34,8 +34,9 @@ struct AccessKey {
   std::string note;
   LogTime made;
   std::optional<LogTime> ends;
+  std::int64_t wall_made = 0;  // in milliseconds since 1970, or 0 if that is unknown
   bool operator==(const AccessKey&) const = default;
-  FIELDS(number, account, note, made, ends);
+  FIELDS(number, account, note, made, ends, IGNORABLE_SINCE(7, wall_made));
 };
 
 // Limits on the names under a pattern; nullopt means unlimited. Lowering a limit ends nothing that exists.
@@ -182,7 +183,7 @@ class Policy {
 
   // Applies all changes. It refuses a change that exceeds a limit or leaves the cluster without an
   // administrator, and the policy must then be discarded. Repeating a change has no further effect.
-  Checked<> change(const std::vector<PolicyChange>& changes, LogTime now);
+  Checked<> change(const std::vector<PolicyChange>& changes, LogTime now, std::int64_t wall_time = 0);
   // Returns whether any caller's rights differ between the two policies. A new access key does not count,
   // because it adds no rights.
   bool has_other_rights_than(const Policy& former) const;

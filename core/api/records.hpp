@@ -131,11 +131,12 @@ struct OnceFinished {
 // Removes a job and its history. The status record stays, so the current period does not run again.
 struct RemoveJob {
   std::string name;
+  std::string former_schedule = {};  // Only this is removed, so that the job can change back to it.
   bool operator==(const RemoveJob&) const = default;
   using Replies = OneOf<struct Updated>;
   static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{14, "remove_job", base::kLevelThird};
-  FIELDS(name);
+  FIELDS(name, SPARSE_SINCE(7, former_schedule));
 };
 // Adds a run of an earlier period to the history of a job, if the job exists. The status record belongs to
 // the newest period, so a caller without a PeriodClaim holds the name as a plain lock for such a run. Its

@@ -56,7 +56,7 @@ struct Sequenced {
 using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
                               ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
                               AcknowledgeMessages, ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor,
-                              SetUsageElsewhere, EndGracePeriod, CountQuotas>;
+                              SetUsageElsewhere, EndGracePeriod, CountQuotas, SetWallClock>;
 // The commands of one log entry, wherever they are stored.
 using CommandRefs = std::vector<const Command*>;
 inline CommandRefs refs_to(const std::vector<Command>& commands) {

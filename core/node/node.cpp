@@ -117,6 +117,7 @@ void Node::take(const Input& input) {
                      [&](const Silent& silent) { raft.lose_touch(now, silent.peer); },
                      [&](const Backlog& backlog) { on_backlog(backlog.server); },
                      [&](const DiskSpace& space) { disk_.set_free_bytes(space.bytes); },
+                     [&](const WallOffset& wall) { proposals_.set_wall_offset(wall.offset); },
                      [&](const ServerReadiness& readiness) {
                        catch_up_.set_server(readiness);
                        service_.set_other_groups(readiness.other_groups);

@@ -60,7 +60,7 @@ bool PeerLink::is_admitted() const {
 // hear it.
 void PeerLink::probe_version() {
   if (inquiry_ || !is_admitted()) return;
-  inquiry_.emplace(transport_, VersionProbe::Target{config_.hello.cluster, config_.peer, place_, is_plain_},
+  inquiry_.emplace(transport_, target(),
                    [this](const base::Result<node::Announcement>& version) { on_version(version); });
 }
 

@@ -56,6 +56,7 @@ class PeerLink {
   bool dials(const std::string& address) const {
     return address == config_.address || address == elsewhere_ || address == place_;
   }
+  VersionProbe::Target target() const { return {config_.hello.cluster, config_.peer, place_, is_plain_}; }
   // At its own address.
   bool is_at_home() const { return ready_ && !is_elsewhere(); }
   std::size_t unsent() const { return connection_ ? connection_->unsent() : 0; }

@@ -262,6 +262,14 @@ void Peers::sweep() {
   });
 }
 
+void Peers::probe_links(const OnProbed& done) {
+  std::vector<VersionProbe::Target> targets;
+  for (const auto& [id, way] : ways_) {
+    if (way.member && way.link && way.link->is_connected()) targets.push_back(way.link->target());
+  }
+  link_probe_.start(targets, done);
+}
+
 Peers::Counters Peers::counters() const {
   Counters all{.links = counters_, .guests = guests()};
   for (const auto& [id, way] : ways_) {

@@ -12,6 +12,7 @@
 
 #include "core/host/ports/ports.hpp"
 #include "core/peers/address_probe.hpp"
+#include "core/peers/link_probe.hpp"
 #include "core/peers/peer_link.hpp"
 
 namespace peers {
@@ -49,6 +50,7 @@ class Peers final : public host::Peers {
 
   void send(host::NodeId to, std::string frame) override;
   void members(const raft::Configuration& configuration) override;
+  void probe_links(const OnProbed& done) override;
 
   // Decides whether the caller that sent this hello is a peer. An error must end its connection.
   base::Status admit(const wire::PeerHello& hello, const Caller& caller);
@@ -104,6 +106,7 @@ class Peers final : public host::Peers {
   std::map<std::string, base::Instant> unknown_members_;  // when each address is forgotten
   std::unique_ptr<client::Timer> sweeper_;
   bool sweeping_ = false;
+  LinkProbe link_probe_{transport_};
 };
 
 }  // namespace peers

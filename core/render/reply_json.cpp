@@ -95,7 +95,9 @@ json json_of(const lock::Job& job) {
                                   {"options", Show::never},
                                   {"pause", Show::never},
                                   {"resumes", Show::never},
-                                  {"overdue", Show::never}});
+                                  {"overdue", Show::never},
+                                  {"former", Show::never},
+                                  {"in_use_until", Show::never}});
   add_period(out, job.period);
   if (job.periods) {
     json& periods = out["periods"] = json::array();
@@ -152,6 +154,7 @@ json json_of(const lock::Health& health) {
                                      {"process", Show::never},
                                      {"wall_time_us", Show::never},
                                      {"consoles", Show::never},
+                                     {"lossy_links", Show::never},
                                      {"state", Show::never}});
   const auto& state = health.state;
   out["service"] = state ? json(lock::name_of(state->service())) : json();

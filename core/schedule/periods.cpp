@@ -43,7 +43,12 @@ Schedule in_zone_of_job(const Schedule& schedule, bool is_zone_stated, const loc
 
 std::string agreed_text(const Schedule& schedule, const lock::NameView* view, const FindZone& find_zone) {
   const auto last = newest_period(view);
-  return last && schedule.explains(*last, find_zone) ? last->schedule : schedule.text();
+  if (last && schedule.explains(*last, find_zone)) return last->schedule;
+  if (view == nullptr || !view->job) return schedule.text();
+  const auto& former = view->job->former;
+  const auto same =
+      std::ranges::find_if(former, [&](const auto& one) { return schedule.explains(one, find_zone); });
+  return same != former.end() ? same->schedule : schedule.text();
 }
 
 std::vector<lock::PeriodSpan> periods_before(const Schedule& schedule, const lock::Period& current) {
@@ -64,6 +69,7 @@ lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current
   auto delay_max = next_length - lock::lateness_tolerance(lock::Millis(current.ends - current.begins));
   if (schedule.declares_time()) delay_max = std::min(delay_max, lock::kDeclaredDelayMax);
   lock::PeriodClaim claim{.grace = grace, .delay_max = std::max(delay_max, lock::Millis(0))};
+  claim.next_ends = current.ends + next_length.count();
   if (catch_up) claim.missed = periods_before(schedule, current);
   return claim;
 }
@@ -72,9 +78,9 @@ bool lacks_period_state(const lock::Refused* refused) {
   return refused != nullptr && refused->code == lock::Code::job_not_listed;
 }
 
-bool is_refused_for_zone(const lock::Refused* refused) {
+bool is_refused_for(std::string_view option, const lock::Refused* refused) {
   return refused != nullptr && refused->code == lock::Code::once_option_differs &&
-         refused->arguments.size() > 1 && refused->arguments[1] == lock::kZoneOption;
+         refused->arguments.size() == 4 && refused->arguments[1] == option;
 }
 
 WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,

@@ -17,7 +17,8 @@ std::optional<lock::Period> recorded_period(const lock::NameView* view);
 Schedule in_zone_of_job(const Schedule& schedule, bool is_zone_stated, const lock::NameView* view,
                         WallSeconds now, const FindZone& find_zone);
 
-// Returns the schedule's text as the job has it, if that means the same. The servers compare the texts.
+// Returns the schedule's text as the job has or has had it, if that means the same. The servers compare the
+// texts.
 std::string agreed_text(const Schedule& schedule, const lock::NameView* view, const FindZone& find_zone);
 
 // Returns the periods before `current` that a claim with --catch-up has, oldest first.
@@ -31,7 +32,8 @@ lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current
 // of wanted_periods() one by one, without a claim.
 bool lacks_period_state(const lock::Refused* refused);
 
-bool is_refused_for_zone(const lock::Refused* refused);
+// Returns whether this is the refusal `once_option_differs` for that option. It then has its four arguments.
+bool is_refused_for(std::string_view option, const lock::Refused* refused);
 
 struct WantedPeriods {
   std::vector<lock::Period> periods;  // the missed ones, oldest first, followed by the current one

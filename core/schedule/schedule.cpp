@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <sstream>
 #include <utility>
 
 #include "core/base/duration.hpp"
@@ -16,6 +17,7 @@ constexpr WallSeconds kEarlyMax = 5 * 60;
 constexpr WallSeconds kClockChangeMax = 3 * 3600;
 // A search gives up after this long. Only a schedule whose every time is skipped gets that far.
 constexpr WallSeconds kSearchMax = kSecondsPerDay * 366 * 41;
+constexpr std::size_t kLinesMax = 12;
 constexpr WallSeconds kYear10000 = 253'402'300'800;
 
 std::string lower(std::string text) {
@@ -72,17 +74,38 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
     schedule.text_ = "every " + base::format_duration(length.value());
     return schedule;
   }
-  auto crontab = Crontab::parse(lowered);
-  if (!crontab.ok()) return base::Error{crontab.error()};
-  schedule.crontab_ = std::move(crontab).value();
+  std::istringstream lines(lowered + ";");
+  for (std::string line; std::getline(lines >> std::ws, line, ';');) {
+    if (parse_length(line).ok())
+      return base::Error{"the duration '" + line +
+                         "' cannot be combined with another schedule; use crontab fields"};
+    auto crontab = Crontab::parse(line);
+    if (!crontab.ok()) return base::Error{crontab.error()};
+    if (schedule.lines_.size() == kLinesMax)
+      return base::Error{"a job can have at most " + std::to_string(kLinesMax) + " lines"};
+    schedule.lines_.push_back(std::move(crontab).value());
+  }
+  std::ranges::sort(schedule.lines_, {}, &Crontab::text);
   return schedule.in_zone(schedule.zone_);
 }
 
 Schedule Schedule::in_zone(Zone zone) const {
   Schedule moved = *this;
   moved.zone_ = std::move(zone);
-  moved.text_ = crontab_.text() + ", " + moved.zone_.name;
+  moved.text_.clear();
+  for (const auto& line : lines_) moved.text_ += (moved.text_.empty() ? "" : "; ") + line.text();
+  moved.text_ += ", " + moved.zone_.name;
   return moved;
+}
+
+// Does Crontab::match() for all lines.
+std::optional<LocalSeconds> Schedule::match(LocalSeconds local, int direction) const {
+  std::optional<LocalSeconds> nearest;
+  for (const auto& line : lines_) {
+    const auto its = line.match(local, direction);
+    if (its && (!nearest || (*nearest - *its) * direction > 0)) nearest = its;
+  }
+  return nearest;
 }
 
 // Returns the moments at which the job is started for a matching local time. A wildcard job starts whenever
@@ -95,10 +118,15 @@ std::vector<WallSeconds> Schedule::starts_of(LocalSeconds local) const {
   for (const auto time : {before, after}) {
     if (time + zone_.offset(time) == local) starts.push_back(time);
   }
-  if (crontab_.any_hour()) return starts;
-  if (crontab_.any_minute() || before - after >= kClockChangeMax || after - before > kClockChangeMax)
-    return starts;
-  return {starts.empty() ? clock_change(zone_, after, before) : starts.front()};
+  if (before - after >= kClockChangeMax || after - before > kClockChangeMax) return starts;
+  bool has_wildcard = false, has_fixed_time = false;
+  for (const auto& line : lines_) {
+    if (line.match(local - 1, 1) != local) continue;
+    has_wildcard = has_wildcard || line.any_hour() || line.any_minute();
+    has_fixed_time = has_fixed_time || (!line.any_hour() && !line.any_minute());
+  }
+  if (starts.empty()) return has_fixed_time ? std::vector{clock_change(zone_, after, before)} : starts;
+  return has_fixed_time && !has_wildcard ? std::vector{starts.front()} : starts;
 }
 
 // Returns the nearest scheduled time after `time` if `direction` is 1, or before it if that is -1. Near a
@@ -111,7 +139,7 @@ WallSeconds Schedule::search(WallSeconds time, int direction) const {
   LocalSeconds local = time + offset_near(zone_, time, direction);
   LocalSeconds limit = local + direction * kSearchMax;
   while (is_beyond(limit, local)) {
-    local = crontab_.match(local, direction).value_or(limit);
+    local = match(local, direction).value_or(limit);
     for (const auto start : starts_of(local)) {
       if (!is_beyond(start, time) || (nearest && !is_beyond(*nearest, start))) continue;
       nearest = start;
@@ -127,8 +155,8 @@ int Schedule::calls_at(WallSeconds edge) const {
   if (is_length()) return 1;
   int calls = 0;
   const auto shown = edge + zone_.offset(edge);
-  for (auto local = crontab_.match(edge - 1 + zone_.offset(edge - 1), 1); local && *local <= shown;
-       local = crontab_.match(*local, 1))
+  for (auto local = match(edge - 1 + zone_.offset(edge - 1), 1); local && *local <= shown;
+       local = match(*local, 1))
     calls += static_cast<int>(std::ranges::count(starts_of(*local), edge));
   return std::max(calls, 1);
 }
@@ -162,18 +190,19 @@ bool Schedule::explains(const lock::Period& period, const FindZone& find_zone) c
   const auto zone_of = [](const Schedule& schedule) {
     return schedule.is_length() ? utc_zone() : schedule.zone_;
   };
-  return own_fields && other_fields && own_fields->matches_like(*other_fields) &&
+  const auto is_same = [](const Crontab& one, const Crontab& two) { return one.matches_like(two); };
+  return !own_fields.empty() && std::ranges::is_permutation(own_fields, other_fields, is_same) &&
          zone_of(*this).agrees_with(zone_of(other.value()), begins);
 }
 
-std::optional<Crontab> Schedule::fields() const {
-  if (!is_length()) return crontab_;
+std::vector<Crontab> Schedule::fields() const {
+  if (!is_length()) return lines_;
   const bool divides_hour = length_ % 60 == 0 && 3600 % length_ == 0;
   const bool divides_day = length_ % 3600 == 0 && kSecondsPerDay % length_ == 0;
-  if (!divides_hour && !divides_day) return std::nullopt;
-  return Crontab::parse(divides_hour ? "*/" + std::to_string(length_ / 60) + " * * * *"
-                                     : "0 */" + std::to_string(length_ / 3600) + " * * *")
-      .value();
+  if (!divides_hour && !divides_day) return {};
+  return {Crontab::parse(divides_hour ? "*/" + std::to_string(length_ / 60) + " * * * *"
+                                      : "0 */" + std::to_string(length_ / 3600) + " * * *")
+              .value()};
 }
 
 base::Result<Schedule> Schedule::from_text(const std::string& text, const FindZone& find_zone) {

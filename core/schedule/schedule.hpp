@@ -2,6 +2,7 @@
 // a moment at which Debian's cron starts the job, also when the clocks change.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,8 @@ namespace client {
 
 class Schedule {
  public:
-  // Accepts a length such as 90, 1h or 2w, counted from 1970 in UTC, or what Crontab accepts.
+  // Accepts a length such as 90, 1h or 2w, counted from 1970 in UTC, or what Crontab accepts. Semicolons
+  // separate several crontab lines, and each time of any line then starts a period.
   static base::Result<Schedule> parse(const std::string& text, Zone zone);
   // Accepts what text() returns.
   static base::Result<Schedule> from_text(const std::string& text, const FindZone& find_zone);
@@ -42,18 +44,19 @@ class Schedule {
   const Zone& zone() const { return zone_; }
   bool is_length() const { return length_ > 0; }
   // Returns whether the user has written five fields, and so has stated when the job starts.
-  bool declares_time() const { return !is_length() && !crontab_.is_word(); }
+  bool declares_time() const { return !is_length() && std::ranges::none_of(lines_, &Crontab::is_word); }
 
  private:
   // For a length, returns the fields that mean the same in UTC, if there are any.
-  std::optional<Crontab> fields() const;
+  std::vector<Crontab> fields() const;
+  std::optional<LocalSeconds> match(LocalSeconds local, int direction) const;
   std::vector<WallSeconds> starts_of(LocalSeconds local) const;
   WallSeconds search(WallSeconds time, int direction) const;
 
   std::string text_;
   Zone zone_;
-  WallSeconds length_ = 0;  // 0 if `crontab_` applies
-  Crontab crontab_;
+  WallSeconds length_ = 0;      // 0 if `lines_` apply
+  std::vector<Crontab> lines_;  // sorted by their text
 };
 
 }  // namespace client

@@ -57,7 +57,8 @@ Reply apply(Context& ctx, const ChangePolicy& request) {
   if (!ctx.head.rules().has_all_accounts_group && std::ranges::any_of(request.changes, names_all_accounts))
     return refusal(Code::bad_account_prefix);
   Policy changed = ctx.policy();
-  if (const auto status = changed.change(request.changes, ctx.head.stamp); !status) return status.failure();
+  if (const auto status = changed.change(request.changes, ctx.head.stamp, ctx.head.wall_time()); !status)
+    return status.failure();
   if (ctx.policy().allows(account, Right::administer, "*") &&
       !changed.allows(account, Right::administer, "*"))
     return account.empty() ? refusal(Code::locks_out_anonymous) : refusal(Code::locks_out_caller, account);
@@ -79,6 +80,18 @@ Reply apply(Context& ctx, const CountQuotas&) {
 Reply apply(Context& ctx, const FullDisks& command) {
   ctx.head.full_disks = command.members;
   return MembersChanged{};
+}
+
+// The state may come from a snapshot of the machine, after which further numbers were issued.
+Reply apply(Context& ctx, const SetWallClock& command) {
+  ctx.head.wall_offset = limited_time(command.offset);
+  Counters& last = ctx.head.last;
+  if (last.token >= kClockTokensMin && command.epoch <= kEpochMax.value) {
+    last.token = std::max(last.token, Token(command.epoch));
+    last.revision = std::max(last.revision, Revision(command.epoch));
+    if (!ctx.shards.group()) last.session = std::max(last.session, SessionId(command.epoch));
+  }
+  return MapChanged{};
 }
 
 Reply apply(Context& ctx, const Recover& request) {

@@ -14,6 +14,7 @@ const char* flaw_of_clients(const lock::Command& command) {
       base::Overload{
           [](const lock::Recover&) -> Flaw { return "clients cannot request a recovery"; },
           [](const lock::FullDisks&) -> Flaw { return "clients cannot report free disk space"; },
+          [](const lock::SetWallClock&) -> Flaw { return "clients cannot set the clock"; },
           [](const lock::Configure&) -> Flaw { return "changing settings requires an admin request"; },
           [](const lock::ChangePolicy&) -> Flaw { return "changing permissions requires an admin request"; },
           [](const lock::AddGroup&) -> Flaw { return "changing groups requires an admin request"; },

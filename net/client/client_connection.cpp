@@ -106,7 +106,9 @@ void ClientConnection::await_hello() {
 
 void ClientConnection::on_closed(Connection::Ended ended, const std::string& why) {
   if (ended == Connection::Ended::certificate_refused) return gone({why, true, "", true});
-  if (closed_ || ended != Connection::Ended::no_tls)
+  const bool may_be_plaintext =
+      ended == Connection::Ended::no_tls || (ended == Connection::Ended::unanswered && security_.plain_too);
+  if (closed_ || !may_be_plaintext)
     return gone({why, !hello_ && ended == Connection::Ended::by_us});
   if (!security_.plain_too) return gone({why, true, "; --ca none turns TLS off"});
   security_ = {};

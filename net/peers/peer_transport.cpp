@@ -101,9 +101,10 @@ class PeerTransport::PeerConnection : public Transport::Connection {
   }
 
   void on_closed(net::Connection::Ended ended, const std::string& why) {
-    if (ended == net::Connection::Ended::by_them) return report_end(Ended::by_network, why);
-    const bool may_use_plaintext = ended == net::Connection::Ended::no_tls && transport_.security_.plain_too;
-    report_end(may_use_plaintext ? Ended::try_plaintext : Ended::refused, why);
+    using enum net::Connection::Ended;
+    if ((ended == no_tls || ended == unanswered) && transport_.security_.plain_too)
+      return report_end(Ended::try_plaintext, why);
+    report_end(ended == by_them || ended == unanswered ? Ended::by_network : Ended::refused, why);
   }
 
   // The callback destroys this object.

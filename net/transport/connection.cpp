@@ -26,6 +26,7 @@ constexpr std::string_view kNoHttpHere =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
     "This port is for lockctl. For HTTP, use the address of lockd --http.\n";
 
+constexpr std::string_view kNoTlsHere = "this port of lockd does not use TLS\r\n";
 constexpr std::string_view kNoRedisHere =
     "-ERR this is the --listen port of lockd; use the port of --redis\r\n";
 
@@ -98,6 +99,7 @@ void Connection::on_handshake(const std::optional<HandshakeFailure>& failure) {
   using Kind = HandshakeFailure::Kind;
   const auto ended = failure->kind == Kind::refused  ? Ended::by_us
                      : failure->kind == Kind::no_tls ? Ended::no_tls
+ : failure->kind == Kind::unanswered ? Ended::unanswered
                                                      : Ended::by_them;
   end(ended, failure->why);
 }
@@ -155,6 +157,10 @@ void Connection::hand_over_frames(base::Result<std::optional<wire::Frame>> first
 void Connection::refuse(const std::string& why) {
   const std::string_view said(input_);
   if (is_tls_alert(said)) return close(kDemandsTls);
+  if (is_tls_hello(said)) {
+    send(kNoTlsHere);
+    return close_when_sent("TLS handshake on a port without TLS");
+  }
   if (said.starts_with("HTTP/")) return close(kSpeaksHttp);
   if (said.starts_with("-ERR"))
     return close("it is a Redis port; use the port of lockd --listen, not --redis");

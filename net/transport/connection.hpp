@@ -21,9 +21,9 @@ namespace net {
 class Connection : public Turn::Output, public std::enable_shared_from_this<Connection> {
  public:
   // Who ended it: this side, for a reason, or the other side or the network. `no_tls`: this side has dialled
-  // with TLS, and the other one speaks none. `certificate_refused`: the other side has refused this side's
+  // with TLS, and the other one speaks none. `unanswered`: it has closed the connection without a byte. `certificate_refused`: the other side has refused this side's
   // certificate after this side's handshake.
-  enum class Ended { by_us, by_them, no_tls, certificate_refused };
+  enum class Ended { by_us, by_them, no_tls, unanswered, certificate_refused };
 
   struct Handlers {
     std::function<void(const wire::Frame&)> frame;

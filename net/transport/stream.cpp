@@ -121,6 +121,10 @@ bool is_certificate_refusal(const boost::system::error_code& error) {
   return reason_of_refusal(error) != nullptr;
 }
 
+bool is_tls_hello(std::string_view bytes) {
+  return bytes.starts_with(kHandshakeRecord) && bytes.substr(1).starts_with('\x03');
+}
+
 bool is_tls_alert(std::string_view bytes) {
   return bytes.starts_with(kAlertRecord);
 }
@@ -190,10 +194,10 @@ HandshakeFailure Stream::failure(const boost::system::error_code& error) const {
   const auto* dialled = base::get_if<TlsClient>(&protection_);
   if (verdict != X509_V_OK)
     return {Kind::refused, describe_verify_error(verdict, dialled ? dialled->host : "")};
-  // A server that expects plaintext frames closes the connection at the first byte of a handshake.
-  const bool is_silent = BIO_number_read(SSL_get_rbio(ssl)) == 0;
   const auto why = explain(error);
-  if (dialled && (is_silent || why == kSpeaksNoTls)) return {Kind::no_tls, kSpeaksNoTls};
+  if (dialled && BIO_number_read(SSL_get_rbio(ssl)) == 0)
+    return {Kind::unanswered, "connection closed during the TLS handshake"};
+  if (dialled && why == kSpeaksNoTls) return {Kind::no_tls, kSpeaksNoTls};
   return {is_ssl(error) ? Kind::refused : Kind::closed, why};
 }
 

@@ -19,8 +19,9 @@
 namespace net {
 
 struct HandshakeFailure {
-  // `no_tls` means that this end has dialled and the peer expects plaintext frames.
-  enum class Kind { refused, closed, no_tls };
+  // The last two mean that this end has dialled. After `no_tls`, the peer has sent something else than TLS.
+  // After `unanswered` it has sent nothing, as after a crash, or as a plaintext server of 0.7.0 does.
+  enum class Kind { refused, closed, no_tls, unanswered };
   Kind kind;
   std::string why;  // for the log
 };
@@ -154,6 +155,8 @@ class Stream {
 // receives that after its handshake has succeeded.
 bool is_certificate_refusal(const boost::system::error_code& error);
 
+// Returns whether the first bytes on a plaintext connection come from a client that uses TLS.
+bool is_tls_hello(std::string_view bytes);
 // Returns whether the reply on a plaintext connection comes from a server that requires TLS.
 bool is_tls_alert(std::string_view bytes);
 inline constexpr const char* kDemandsTls = "it requires TLS; set --ca to the CA certificate";

@@ -25,6 +25,8 @@ class Clock : public host::Clock {
 
   // Returns how far the wall clock is past the true start of the run.
   Duration wall() const { return at(world_.now(), {Time(0), wall_offset_}).since_origin; }
+  // Returns the same since 1970. A run starts on 2026-01-01.
+  Duration wall_time() const { return std::chrono::seconds(1'767'225'600) + wall(); }
   // Returns the sum of its initial offset and its steps.
   Duration wall_offset() const { return wall_offset_; }
   void step_wall(Duration by);

@@ -84,7 +84,8 @@ JobModel::Wrong JobModel::follow_request(const Transition& step, Reached& reache
   const auto* removal = step.executed<lock::RemoveJob>();
   const auto* report = step.executed<lock::ReportRun>();
   const auto* updated = step.reply<lock::Updated>();
-  if (!updated || (!removal && !report)) return std::nullopt;
+  if (!updated || (!removal && !report) || (removal && !removal->former_schedule.empty()))
+    return std::nullopt;
   const auto& name = removal ? removal->name : report->name;
   Job* job = jobs_.find(name);
   if (updated->count != (job ? 1u : 0u)) return "a reply is wrong about the existence of the job " + name;

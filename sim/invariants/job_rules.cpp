@@ -86,6 +86,21 @@ Wrong check_reported_end(const Transition& step, const std::string& name, const 
   return std::nullopt;
 }
 
+// The schedule of the last run is in use at least until its period ends.
+Wrong check_schedule(const Transition& step, const std::string& name, const lock::Job& before,
+                     const lock::Job& after) {
+  const auto& schedule = after.period.schedule;
+  if (step.before.level() < base::kLevelSeventh || schedule == before.period.schedule) return std::nullopt;
+  const auto has_former = [](const lock::Job& job, const std::string& text) {
+    return std::ranges::count(job.former, text, &lock::Period::schedule) > 0;
+  };
+  if (!has_former(after, before.period.schedule)) return name + " has forgotten its former schedule";
+  const auto* run = after.running();
+  if (run && run->started < before.period.ends && before.in_use_until != 0 && has_former(before, schedule))
+    return name + " has returned to a former schedule while the new one was in use";
+  return std::nullopt;
+}
+
 Wrong check_change(const Transition& step, const std::string& name, const lock::Job& before,
                    const lock::Job& after) {
   const auto* finish = step.executed<lock::FinishOnce>();
@@ -95,6 +110,7 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
     return name + " has a new last success without one";
   if (lock::have_other_zones(before.period.schedule, after.period.schedule))
     return name + " has run in two time zones";
+  if (auto wrong = check_schedule(step, name, before, after)) return wrong;
   const auto* run = before.running();
   const auto* was = run ? entry_of(before, run->period_begins) : nullptr;
   if (!was || was->state != lock::PeriodState::running || !before.options) return std::nullopt;
@@ -130,7 +146,7 @@ Wrong JobRules::follow_moves(const Transition& step) {
     if (!sent || has_answered || step.request() || has_event<lock::HoldEnded>(step, name)) continue;
     const auto& [expected, wall_time] = sent.mapped();
     if (job.periods != expected.periods || job.options != expected.options || job.pause != expected.pause ||
-        job.resumes != expected.resumes || job.overdue != expected.overdue ||
+        job.resumes != expected.resumes || job.overdue != expected.overdue || job.former != expected.former ||
         wall_time_of(job, step) != wall_time)
       return "the job " + name + " has changed in a move";
   }

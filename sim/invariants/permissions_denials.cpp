@@ -234,6 +234,7 @@ Permissions::Denial Permissions::denial_for(const lock::Command& command, const 
                          [&](const lock::ChangePolicy& c) { return denial_for_change(c); },
                          [&](const lock::EndGracePeriod& c) { return denial_for_operator(c.by); },
                          [](const lock::Recover&) { return Denial{}; },
+                         [](const lock::SetWallClock&) { return Denial{}; },
                          [](const lock::FullDisks&) { return Denial{}; },
                          [](const lock::WithdrawWaiter&) { return Denial{}; },
                          [&](const lock::AddGroup& c) { return denial_for_operator(c.by); },

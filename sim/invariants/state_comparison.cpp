@@ -57,6 +57,7 @@ constexpr Part kPartsOmittedFromBackups[] = {
 
 constexpr Part kInternalParts[] = {
     {"counters", [](Hasher& h, const Machine& m) { h(m.stamp(), m.counters(), m.rest(), m.full_disks()); }},
+    {"wall clock", [](Hasher& h, const Machine& m) { h(m.state().head.wall_offset); }},
     {"sessions", add_sessions},
     {"list of deleted keys", add_erased_keys},
     {"audit trail", add_audit_trail},

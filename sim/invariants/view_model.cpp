@@ -30,7 +30,9 @@ class ViewModel {
 
  private:
   lock::Millis left(lock::LogTime end) const { return lock::time_between(now_, end); }
-  lock::Millis age(lock::LogTime since) const { return lock::time_between(since, now_); }
+  lock::Millis age(lock::LogTime since, std::int64_t wall_time = 0) const {
+    return machine_.state().head.age_of(since, wall_time, now_);
+  }
 
   std::vector<std::string> other_names(const std::vector<lock::Wanted>& locks, std::size_t most) const {
     std::vector<std::string> names;
@@ -57,7 +59,7 @@ class ViewModel {
                        .note = hold.note,
                        .mode = holding.mode,
                        .entries = 0,
-                       .held_for = age(hold.since),
+                       .held_for = age(hold.since, hold.wall_since),
                        .with = other_names(hold.locks, hold.locks.size()),
                        .by = std::string(hold.by.view()),
                        .kept_for = std::string(hold.kept_for.view())};
@@ -110,18 +112,19 @@ class ViewModel {
                        .token = row.token,
                        .attempt = row.attempt,
                        .revision = row.revision,
-                       .age = age(row.written),
+                       .age = age(row.written, row.wall_written),
                        .left = row.end ? std::optional(left(*row.end)) : std::nullopt,
                        .cut = row.cut,
                        .once = {},
                        .late = {},
                        .warning = std::string(row.warning.view())};
     if (row.once) {
-      shown.once = {row.once->attempts, row.once->on_fail, row.once->input, row.once->period,
-                    row.begun ? std::optional(age(*row.begun)) : std::nullopt};
+      shown.once = {
+          row.once->attempts, row.once->on_fail, row.once->input, row.once->period,
+          row.begun ? std::optional(shown.age + lock::time_between(*row.begun, row.written)) : std::nullopt};
     }
-    for (const auto& [token, code, who, at] : row.late)
-      shown.late.push_back({token, code, std::string(who.view()), age(at)});
+    for (const auto& [token, code, who, at, wall_at] : row.late)
+      shown.late.push_back({token, code, std::string(who.view()), age(at, wall_at)});
     return shown;
   }
 

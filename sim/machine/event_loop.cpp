@@ -26,8 +26,7 @@ class EventLoop::Timer : public client::Timer {
 };
 
 std::chrono::nanoseconds EventLoop::wall_time() const {
-  constexpr std::chrono::seconds kStartOfRun{1'767'225'600};  // 2026-01-01
-  return kStartOfRun + clock_.wall();
+  return clock_.wall_time();
 }
 
 std::uint64_t EventLoop::random_seed() {

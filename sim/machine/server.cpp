@@ -323,6 +323,10 @@ void Server::members(const raft::Configuration& configuration) {
   peers_->members(configuration);
 }
 
+void Server::probe_links(const OnProbed& done) {
+  peers_->probe_links(done);
+}
+
 void Server::send(host::ConnectionId to, std::string frame) {
   observer_.sent_reply(place_, to.value, frame);
   network_.send(to.value, place_, std::move(frame));

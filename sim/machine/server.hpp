@@ -122,6 +122,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void at(Instant when) override;
   void send(host::NodeId to, std::string frame) override;
   void members(const raft::Configuration& configuration) override;
+  void probe_links(const OnProbed& done) override;
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
   void noted(host::GroupId group, const node::Note& note) override;
@@ -129,6 +130,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void erased(host::GroupId group, host::NodeId replica) override {
     observer_.erased(place_, group, replica);
   }
+  std::int64_t wall_time_us() const override { return clock_.wall_time() / std::chrono::microseconds(1); }
   std::string redis_address() const override { return redis_host_of(place_) + ":6379"; }
   void decided(const host::Decision& decision) override { observer_.decided(place_, decision); }
   std::size_t count() const override { return loops_.size(); }

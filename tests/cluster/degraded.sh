@@ -130,6 +130,13 @@ settle
 succeeds "the groups are merged" lockctl groups merge 1 0
 settle
 
+say "A link with a wrong MTU"
+ip link set to-3 mtu 1200
+ip -n 10.9.0.3 link set eth0 gso_max_segs 1
+refused "health fails" "check the MTU" lockctl health
+ip link set to-3 mtu 1500
+settle
+
 say "A slow link that the majority needs"
 lead 1
 crash server2

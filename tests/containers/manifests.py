@@ -81,6 +81,14 @@ def validate(documents):
     )
 
 
+def check_template():
+    """`kubectl apply` creates hooks at once, before any server has founded the cluster."""
+    marker = "file: /etc/lockd/state/founded"
+    assert marker not in output_of(render("lockd", "tls.insecure=true"))
+    assert marker in output_of(render("lockd", "tls.insecure=true", "founded=true"))
+    passed("the output of helm template records a cluster only if it is said to exist")
+
+
 def check_dependency():
     parent = Path("shop")
     shutil.copytree(CHART, parent / "charts/lockd")
@@ -120,4 +128,5 @@ def test(api):
     for release in ("x" * 40, "1st", "a.b"):
         refused(render(release, "tls.insecure=true"), "choose a release name")
     passed("wrong values are refused")
+    check_template()
     check_dependency()

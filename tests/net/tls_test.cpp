@@ -326,6 +326,13 @@ TEST_F(Tls, BesideItPlainCallersAreServedWhereTheOperatorSaysSo) {
   EXPECT_EQ(caller(server, server.at(), client_security(kAlice)).name, "alice");
 }
 
+TEST_F(Tls, AServerThatOnlyClosesTheConnectionIsNotSaidToLackIt) {
+  boost::asio::ip::tcp::acceptor crashing(io_, {boost::asio::ip::address_v4::loopback(), 0});
+  crashing.async_accept([](const boost::system::error_code&, const boost::asio::ip::tcp::socket&) {});
+  const auto address = "127.0.0.1:" + std::to_string(crashing.local_endpoint().port());
+  EXPECT_EQ(refusal(address, client_security(kAlice)), "connection closed during the TLS handshake");
+}
+
 TEST_F(Tls, AServerWithoutItIsFoundOutAndSpokenWithPlainlyOnlyWhereThatIsAllowed) {
   GuardedServer server(io_, {});
   auto security = client_security(kAlice);

@@ -162,6 +162,12 @@ holds "purged" dpkg -P lockd
 is_so "nothing is left but its user" '[ ! -e /etc/lockd ] && [ ! -e /var/lib/lockd ] &&
   ! systemctl cat lockd 2>/dev/null && id lockd'
 
+is_so "installed on a mount point" "mkdir /var/lib/lockd && mount -t tmpfs data /var/lib/lockd &&
+  dpkg -i /packages/$deb && touch /etc/lockd/server.key"
+holds "purged there" dpkg -P lockd
+is_so "only the mount point is left" '[ ! -e /etc/lockd ] && [ -z "$(ls -A /var/lib/lockd)" ] &&
+  umount /var/lib/lockd && rmdir /var/lib/lockd'
+
 say "Moving, restoring and recovering"
 cp docs/operations.md tests/packaging/runbook.sh "$directory/packages"
 nsenter --net --target "$(init_of container)" ip address add 10.0.0.1/32 dev lo

@@ -34,9 +34,10 @@ const Paths kNotDrawn = {
     "command.change_policy", "command.full_disks", "command.add_group", "command.move_names",
     "command.register_session", "command.receive_messages", "command.acknowledge_messages",
     "command.change_map", "command.withdraw_waiter", "command.continue_move", "command.raise_audit_floor",
-    "command.count_quotas", "command.set_usage_elsewhere", "command.end_grace_period",
-    "query.watch.accepts_part", "query.watch.for_pub_sub", "command.sequenced.operation.pause_job.pause.who",
-    "command.sequenced.operation.pause_job.pause.by", "command.sequenced.operation.once.claim.tenure",
+    "command.count_quotas", "command.set_wall_clock", "command.set_usage_elsewhere",
+    "command.end_grace_period", "query.watch.accepts_part", "query.watch.for_pub_sub",
+    "command.sequenced.operation.pause_job.pause.who", "command.sequenced.operation.pause_job.pause.by",
+    "command.sequenced.operation.once.claim.tenure",
     // These change the cluster, so the operator or the program `administrator` sends them.
     "admin.add_member", "admin.change_members", "admin.transfer_leadership", "admin.configure",
     "admin.raise_level", "admin.change_policy", "admin.add_group", "admin.move_names", "admin.change_map",

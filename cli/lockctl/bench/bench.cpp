@@ -59,7 +59,7 @@ JSON output:
 
 Exit codes:
   0    No request failed
-  1    Some requests failed
+  1    Some requests failed or got no reply
   2    Usage error
   125  No server was reached, or a file could not be written)";
 
@@ -90,12 +90,13 @@ void run_for(boost::asio::io_context& io, base::Duration duration) {
   io.run_for(duration);
 }
 
-// At most so long; ends sooner when nobody is busy.
-void drain(boost::asio::io_context& io, const Samples& samples, base::Duration at_most) {
-  const auto end = net::now() + at_most;
-  while (samples.busy > 0 && net::now() < end) {
+// Ends when no client is busy, or when none has finished for `silence`.
+void drain(boost::asio::io_context& io, const Samples& samples, base::Duration silence) {
+  for (auto end = net::now() + silence; samples.busy > 0 && net::now() < end;) {
+    const auto busy = samples.busy;
     if (io.stopped()) io.restart();
     io.run_one_for(50ms);
+    if (samples.busy < busy) end = net::now() + silence;
   }
 }
 
@@ -143,8 +144,13 @@ Measured measure(const Bench& bench, const std::vector<std::string>& endpoints,
   watch.reset();
   samples.stopping = true;
   drain(io, samples, 3s);
+  const auto unanswered = samples.unanswered + samples.busy;
+  const auto failed = samples.failed;
   for (auto& client : clients) client->close();
   drain(io, samples, 1s);
+  // The end of a session also ends its pending request, which has been counted.
+  samples.failed = failed + unanswered;
+  if (failed == 0) samples.failure = "no reply";
   return measured;
 }
 

@@ -4,8 +4,11 @@
 #include <cstring>
 #include <fcntl.h>
 
+#include "cli/common/output_kind.hpp"
+
 namespace lockctl {
 base::Result<std::unique_ptr<HistoryFile>> HistoryFile::create(const std::string& path) {
+  if (const auto free = cli::check_replaceable(path, cli::kHistoryOutput); !free) return free.failure();
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   std::FILE* file = fd < 0 ? nullptr : ::fdopen(fd, "w");
   if (file == nullptr)

@@ -28,16 +28,19 @@ class Mixed : public LoadClient {
 
   void ask(const client::Question& question, base::Duration within, Then then) {
     if (history_) pending_ = client::Recorded{number_, question, net::now().since_origin.count(), {}, {}};
-    driver_.begin(question, within, [this, then](const client::Finished& finished) {
+    const bool waits = base::get_if<lock::Acquire>(base::get_if<lock::Operation>(&question)) != nullptr;
+    driver_.begin(question, within, [this, then, waits](const client::Finished& finished) {
       if (pending_ &&
           !history_->record(*std::exchange(pending_, {}), finished, net::now().since_origin.count()))
         number_ = history_->new_client();
-      count(finished);
+      count(finished, waits);
       (this->*then)(finished);
     });
   }
 
-  void count(const client::Finished& finished) {
+  // The short wait for a lock may end although the servers reply, or in an election.
+  void count(const client::Finished& finished, bool waits) {
+    if (!waits && !base::holds_alternative<lock::Reply>(finished.outcome)) ++samples_.unanswered;
     samples_.reached = samples_.reached || driver_.session().has_value();
     samples_.unknown += base::holds_alternative<client::Unknown>(finished.outcome) ? 1 : 0;
     samples_.timed_out += base::holds_alternative<client::TimedOut>(finished.outcome) ? 1 : 0;

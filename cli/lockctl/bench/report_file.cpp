@@ -4,6 +4,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "cli/common/output_kind.hpp"
 #include "cli/lockctl/bench/page.hpp"
 
 namespace lockctl {
@@ -15,16 +16,13 @@ base::Status status_of_report(const std::ofstream& out, const std::string& path)
   return base::Error{"--report: cannot write " + path + ": " + std::strerror(errno), base::ErrorCode::system};
 }
 
-bool is_earlier_report(const std::string& path) {
-  std::string begin(400, '\0');
-  if (std::error_code absent; std::filesystem::is_regular_file(path, absent))
-    std::ifstream(path).read(begin.data(), std::ssize(begin));
-  return begin.find("<title>lockctl bench: ") != std::string::npos;
-}
+constexpr cli::OutputKind kReportOutput{"a report of lockctl bench", "<!DOCTYPE html>",
+                                        "<title>lockctl bench: "};
 
 }  // namespace
 
 base::Status ReportFile::begin() {
+  if (auto free = cli::check_replaceable(path_, kReportOutput); !free) return free;
   if (std::error_code absent; !std::filesystem::is_other(path_, absent))
     return finish(page_without_result("The benchmark is still running, or it has ended early."));
   pipe_.open(path_);
@@ -44,7 +42,7 @@ void report_usage_error(const std::vector<std::string>& arguments, const std::st
     const auto path = arguments[i].starts_with(joined)          ? arguments[i].substr(joined.size())
                       : i > 0 && arguments[i - 1] == "--report" ? arguments[i]
                                                                 : "";
-    if (is_earlier_report(path)) (void)ReportFile(path).finish(page_without_result(why));
+    if (cli::is_earlier_output(path, kReportOutput)) (void)ReportFile(path).finish(page_without_result(why));
   }
 }
 

@@ -51,6 +51,7 @@ struct Samples {
   Latencies acquire, pair, handoff;
   std::uint64_t failed = 0;
   std::string failure;  // of the last that failed
+  std::uint64_t unanswered = 0;  // These do not stop a mixed client, and count as failed at the end.
   std::uint64_t unknown = 0;
   std::uint64_t timed_out = 0;
   std::optional<base::Instant> let_go;  // contended: when the last holder asked to release

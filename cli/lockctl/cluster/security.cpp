@@ -1,8 +1,15 @@
 #include "cli/lockctl/cluster/security.hpp"
 
+#include <cerrno>
+#include <cstring>
 #include <filesystem>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "cli/common/environment.hpp"
+#include "cli/common/write_all.hpp"
+#include "cli/lockctl/args/config_files.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "net/tls/credentials.hpp"
 
@@ -29,6 +36,24 @@ void announce(std::vector<std::string>& environment, const std::string& variable
   std::error_code error;
   environment.push_back(variable + "=" +
                         (net::is_pem_text(value) ? value : fs::absolute(value, error).string()));
+}
+
+// A command may log its environment or change its user, so the text of a key in a file is never exported. A
+// nested lockctl reads the same file. If it cannot, as from a pipe, it gets a copy that only this user can
+// open.
+base::Status announce_identity(std::vector<std::string>& environment, const Global& global) {
+  auto key = global.security.key;
+  if (global.origin_of("key").kind == Origin::Kind::file && net::is_pem_text(key)) {
+    if (global.nested_config != kNoConfig) return base::Done{};
+    const int copy = ::memfd_create("key", MFD_CLOEXEC);
+    if (copy < 0 || ::fchmod(copy, 0600) != 0 || !cli::write_all(copy, key))
+      return base::Error{std::string("cannot keep the private key: ") + std::strerror(errno),
+                         base::ErrorCode::system};
+    key = "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(copy);
+  }
+  announce(environment, "LOCKD_CERT", global.security.certificate);
+  announce(environment, "LOCKD_KEY", key);
+  return base::Done{};
 }
 
 std::vector<std::string> config_environment(const Global& global) {
@@ -87,8 +112,7 @@ base::Status open_security(const Global& global, const std::vector<std::string>&
   if (given.authorities == net::kNoAuthorities) {
     environment.emplace_back("LOCKD_CA=none");
   } else if (made->security.credentials) {
-    announce(environment, "LOCKD_CERT", given.certificate);
-    announce(environment, "LOCKD_KEY", given.key);
+    if (auto passed = announce_identity(environment, global); !passed) return passed;
     announce(environment, "LOCKD_CA", given.authorities);
   }
   opened() = {std::move(made->security), std::move(environment), endpoints};

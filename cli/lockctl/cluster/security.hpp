@@ -22,8 +22,8 @@ base::Status open_local_security(const Global& global, const DevCluster& cluster
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints);
 
 // Returns the NAME=value entries that a locked command needs to reach the same servers with the same
-// credentials and configuration file. A file is passed by name, never by content; PEM text is passed as it
-// was given.
+// credentials and configuration file. A file is passed by name, never by content; PEM text in a flag or a
+// variable is passed as it was given.
 std::vector<std::string> security_environment();
 
 }  // namespace lockctl

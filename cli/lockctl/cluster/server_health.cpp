@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 
+#include "cli/common/join.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/os/timer.hpp"
@@ -15,7 +16,8 @@ namespace {
 // living.
 constexpr std::chrono::milliseconds kStragglers{250};
 
-std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, base::Duration within) {
+std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, base::Duration within,
+ const lock::GetHealth& query = {}) {
   boost::asio::io_context io(1);
   std::vector<ServerHealth> servers;
   std::vector<std::unique_ptr<net::ClientDriver>> drivers;
@@ -27,6 +29,7 @@ std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, ba
     client::Config config;
     config.endpoints = {endpoints[i]};
     config.seed = i;
+    if (query.probes_links) config.first_reply_timeout = config.reply_timeout = within;
     drivers.push_back(std::make_unique<net::ClientDriver>(io, config, security()));
     drivers.back()->on_incompatible(
         [&, i](const std::string&, const std::string& why) { servers[i].problem = why; });
@@ -34,12 +37,12 @@ std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, ba
       const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
       const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
       if (health) servers[i].health = *health;
-      if (--open != (endpoints.size() - 1) / 2) return;
+      if (--open != (endpoints.size() - 1) / 2 || query.probes_links) return;
       stragglers.start(kStragglers, [&] {
         for (std::size_t k = 0; k < drivers.size(); ++k) drivers[k]->give_up(calls[k]);
       });
     };
-    calls.push_back(drivers.back()->begin(lock::Query(lock::GetHealth{}), within, answered));
+    calls.push_back(drivers.back()->begin(lock::Query(query), within, answered));
   }
   while (open > 0) io.run_one();
   return servers;
@@ -65,6 +68,22 @@ std::vector<ServerHealth> health_of_cluster(const std::vector<std::string>& endp
   if (more.empty()) return servers;
   std::ranges::move(ask_each(more, within), std::back_inserter(servers));
   return servers;
+}
+
+std::vector<std::string> describe_lossy_links(const std::vector<ServerHealth>& servers) {
+  constexpr std::chrono::seconds kProbeWithin{5};
+  std::set<std::uint64_t> processes;
+  std::vector<std::string> endpoints, lines;
+  for (const auto& [endpoint, health, problem] : servers) {
+    if (health && health->members.size() > 1 && processes.insert(health->process).second)
+      endpoints.push_back(endpoint);
+  }
+  for (const auto& server : ask_each(endpoints, kProbeWithin, {.probes_links = true})) {
+    if (!server.health || server.health->lossy_links.empty()) continue;
+    lines.push_back(server.endpoint + ": small messages reach " + cli::join(server.health->lossy_links, ", ") +
+                    ", but a large one does not; check the MTU between the servers");
+  }
+  return lines;
 }
 
 const lock::Health* leader_of(const std::vector<ServerHealth>& servers) {

@@ -17,6 +17,9 @@ std::vector<ServerHealth> health_of_cluster(const std::vector<std::string>& endp
 // Queries only the endpoints.
 std::vector<ServerHealth> health_of(const std::vector<std::string>& endpoints, base::Duration within);
 
+// Lets the servers that have replied send each other a large message. Returns a line for each that fails.
+std::vector<std::string> describe_lossy_links(const std::vector<ServerHealth>& servers);
+
 // Returns the leader that a majority of its voters follows in its term, or nullptr.
 const lock::Health* leader_of(const std::vector<ServerHealth>& servers);
 // Sends the request through a server that knows a leader. Returns nullopt on a timeout.

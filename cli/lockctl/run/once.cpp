@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "cli/common/join.hpp"
 #include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
@@ -34,8 +35,10 @@ The result is kept for --keep. Without --keep it is kept for 24 hours, but a cal
 after the run started runs the job again. `lockctl status NAME --clear` deletes the result.
 
 With --every, the job runs once in each period. WHEN is a duration such as 1h, counted in UTC;
-hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields. A job
-keeps the time zone of its first caller, and a caller with another --zone is refused.
+hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields. For a
+job with several crontab lines, give each line an --every for every line. A job keeps the time zone
+of its first caller, and a caller with another --zone is refused. A new schedule replaces the job's,
+and a caller with a former one is refused until the new one has missed a period.
 Without -n or --timeout, such a call waits for an unreachable cluster as long as its -w, or else for
 five minutes, but not beyond its period.
 
@@ -45,7 +48,7 @@ rerun has only the --max-hold and --keep-stderr that you give it.
 
 --dry-run and --declare run nothing, and need no command. --dry-run also stores nothing. It exits
 with 0, or with 125, 126 or 127 if the real call would. --declare lists a new job, which is late if
-no machine calls it in the next period.
+no machine calls it in the next period. With a former schedule, it lets the job change back at once.
 
 While a job is paused (`lockctl jobs NAME --pause`), its callers skip it and exit with 0, unless
 their period already has a result.
@@ -127,11 +130,13 @@ int run_job(const Global& global, const Once& once, const std::string& period, b
 
 struct OnceFlags {
   LockedCommandFlags run;
-  std::string keep, retries, retry_delay, on_fail, input_hash, every, zone, period, grace, not_run_code;
+  std::string keep, retries, retry_delay, on_fail, input_hash, zone, period, grace, not_run_code;
+  std::vector<std::string> lines;
   bool catch_up = false, again = false, keep_stderr = false, dry_run = false, declares = false;
 
   void declare(Flags& flags) {
-    flags.value("--every", every, "WHEN", "Run once per period: 1h, day, monday or '15 3 * * *'");
+    flags.values("--every", lines, "WHEN",
+                 "Run once per period: 1h, day, monday or '15 3 * * *'; repeatable");
     run.lock.declare_exclusive(flags, LockedCommandFlags::kTtlAbout);
     flags.value("--max-hold", run.lock.max_hold, "DURATION", "Stop a run so that it ends within this time");
     flags.section("Result options");
@@ -172,14 +177,14 @@ struct OnceFlags {
     const bool retries_failure = on_fail.empty() ? !retry_delay.empty() : on_fail == "next";
     const auto after_failure = retries_failure ? lock::OnFail::next : lock::OnFail::replay;
     Once once{{}, kept, retry_count + 1, after_failure, input_hash};
-    once.typed = {keep, retries, on_fail, every, zone};
+    once.typed = {keep, retries, on_fail, cli::join(lines, "; "), zone};
     if (!retry_delay.empty())
       once.retry_delay = read_millis("--retry-delay", retry_delay, lock::Millis(1), limits.lock_delay_max);
     if (!period.empty() && !again) throw UsageError("--period requires --again");
     if (again && catch_up) throw UsageError("--again runs one period and cannot be used with --catch-up");
     if (std::ranges::count(std::array{again, dry_run, declares}, true) > 1)
       throw UsageError("--again, --dry-run and --declare exclude each other");
-    if (every.empty()) {
+    if (once.typed.every.empty()) {
       if (dry_run || declares) throw UsageError("--dry-run and --declare require --every");
       if (catch_up || again || !zone.empty())
         throw UsageError("--zone, --catch-up and --again require --every");
@@ -211,7 +216,7 @@ struct OnceFlags {
       throw UsageError("--keep cannot be used with --every: the result is kept for its period");
     const auto local = find_zone(zone);
     if (!local.ok()) throw UsageError("--zone: " + local.error());
-    auto schedule = client::Schedule::parse(every, local.value());
+    auto schedule = client::Schedule::parse(once.typed.every, local.value());
     if (!schedule.ok()) throw UsageError("--every: " + schedule.error());
     if (const auto unknown = unknown_zone_setting();
         !unknown.empty() && zone.empty() && !schedule->is_length())

@@ -73,7 +73,9 @@ int exec_error_of(const std::string& program) {
   return ENOENT;
 }
 
-Forecast forecast_of(const holder::Once& once, const lock::NameView& view, const lock::Period& current) {
+Forecast forecast_of(holder::ScheduledCall& call, const lock::Period& current) {
+  const auto& once = call.once();
+  const auto& view = call.job().view;
   if (const int error = exec_error_of(once.command.front())) {
     return {false, "cannot run " + once.command.front() + ": " + std::generic_category().message(error),
             holder::code_of_exec_error(error)};
@@ -86,6 +88,9 @@ Forecast forecast_of(const holder::Once& once, const lock::NameView& view, const
             "the job runs in the time zone " + std::string(lock::zone_of_schedule(view.job->period.schedule)),
             cli::kFailed};
   }
+  if (call.has_refused_schedule())
+    return {false, "the job has changed from this schedule to '" + view.job->period.schedule + "'",
+            cli::kFailed};
   if (const char* option = differing_option(once, view, current))
     return {false, std::string("the first caller of this period had another ") + option, cli::kFailed};
   const bool is_open = !has_result(view, lock::span_of(current));
@@ -122,7 +127,7 @@ int preview_job(const Global& global, const holder::Once& typed) {
     print(text);
   }
   if (!read) return fail("cannot tell whether " + once.lock.name + " would run: " + read.error());
-  const auto [would_run, reason, code] = forecast_of(once, call.job().view, current);
+  const auto [would_run, reason, code] = forecast_of(call, current);
   print(is_json ? json_of_preview(once.lock.name, current, starts, would_run, reason)
                 : std::string("now       would ") + (would_run ? "run: " : "not run: ") +
                       cli::printable(reason) + "\n");

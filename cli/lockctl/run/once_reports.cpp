@@ -137,10 +137,15 @@ void report_job_not_run(ClusterClient& cluster, const Global& global, const Once
                 cli::kNotInTime);
   } else if (is_refused(lock::Code::once_input_differs) || is_refused(lock::Code::once_had_no_input)) {
     fail(*refused, code, "--input-hash " + cli::shell_word(once.input) + ": ");
-  } else if (client::is_refused_for_zone(refused) && refused->arguments.size() == 4) {
+  } else if (client::is_refused_for(lock::kZoneOption, refused)) {
     print_error(once.lock.name + " runs in the time zone " + refused->arguments[2] + ", not " +
                     refused->arguments[3] + "; use that zone, or change it after `" +
                     command_for(global, "jobs", once.lock.name) + " --remove`",
+                code);
+  } else if (client::is_refused_for(lock::kNewerScheduleOption, refused)) {
+    print_error(once.lock.name + " has changed to the schedule '" + refused->arguments[2] +
+                    "', and this machine still has the former one, " + typed_schedule(once) +
+                    "; update this machine's line, or change the job back by calling it once with --declare",
                 code);
   } else if (is_refused(lock::Code::once_option_differs)) {
     fail(in_terms_of_flags(*refused, once), code, "cannot acquire " + once.lock.title() + ": ");
@@ -202,7 +207,8 @@ void report_job_result(ClusterClient& cluster, const Global& global, const Once&
 void report_other_schedule(const Once& once, const lock::Period& last) {
   print_error(once.lock.name + " last ran for " + iso_time(last.begins / 1000, once.schedule->zone()) +
               " by the schedule '" + last.schedule + "', which differs from this machine's " +
-              typed_schedule(once) + "; the job changes to that, so use one --every on all machines");
+              typed_schedule(once) +
+              "; the job changes to that, and refuses machines with the former schedule");
 }
 
 // Cron reads the five fields of its line in the machine's zone, whatever the job's zone is.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 #include <iterator>
+#include <tuple>
 #include <unistd.h>
 #include <utility>
 
@@ -76,10 +77,13 @@ std::optional<StartedWork> StartedWork::find(const std::string& origin) {
   const auto shell = working_shell(its, shells);
   const auto at = shell ? std::ranges::find(shells, shell->pid, &cli::Process::pid) : shells.end();
   if (at == shells.end()) return std::nullopt;
+  // The mark is that of the script, and the shell may be its subshell. An origin has no session and no
+  // parent.
+  auto script = *at;
   shells.erase(at + 1, shells.end());
-  const bool is_own = its && is_among(*shell, its->shells);
-  StartedWork work(std::move(shells), is_own ? its->shells.back() : *shell,
-                   its ? std::optional(its->acquirer) : std::nullopt);
+  if (its && is_among(script, its->shells))
+    std::tie(script.pid, script.started) = std::tie(its->shells.back().pid, its->shells.back().started);
+  StartedWork work(std::move(shells), script, its ? std::optional(its->acquirer) : std::nullopt);
   std::vector<pid_t> pids;
   for (const auto& parent : work.shells_) {
     for (const pid_t pid : cli::children_of(parent.pid)) {

@@ -15,6 +15,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/setup/client_files.hpp"
+#include "core/base/plural.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/os/users.hpp"
 #include "net/pki/names.hpp"
@@ -133,25 +134,52 @@ std::string next_rotation_step(const ChangeKeys& change, bool has_list) {
          (change.rotation == Rotation::start ? "switch" : "finish") + change.directory.flag() + "\n";
 }
 
-// An access key works without a certificate.
-std::string access_steps(const ChangeKeys& change, const ClusterList& list) {
-  std::string steps;
-  for (const auto& name : change.revoked) {
-    if (name != list.user && std::ranges::count(list.hosts(), name) == 0)
-      steps += "# lockctl access disallow " + cli::shell_word(name) + " --all\n";
-  }
-  return steps.empty()
-             ? ""
-             : "# If the account is to lose its rules too, which its access keys can still use:\n" + steps;
-}
-
-// The founder adds the rule, whichever cluster this user is set up for.
-int make_administrator(Global global, const CertDirectory& directory, const ClusterList& list,
-                       const std::string& account) {
+// The founder changes the rules, whichever cluster this user is set up for.
+Global as_founder(Global global, const CertDirectory& directory, const ClusterList& list) {
   const auto founder = directory.file(file_stem(list.user));
   global.endpoints = cli::join(list.servers, ",");
   global.origins.clear();
   global.security = {founder + ".crt", founder + ".key", directory.ca_certificate(), {}};
+  return global;
+}
+
+std::vector<std::string> revoked_accounts(const ChangeKeys& change, const ClusterList& list) {
+  auto accounts = change.revoked;
+  std::erase_if(accounts, [&](const auto& name) { return std::ranges::count(list.hosts(), name) > 0; });
+  return accounts;
+}
+
+std::string access_steps(const ChangeKeys& change, const ClusterList& list) {
+  std::string steps;
+  for (const auto& name : revoked_accounts(change, list)) {
+    if (name != list.user) steps += "# lockctl access disallow " + cli::shell_word(name) + " --all\n";
+  }
+  if (steps.empty()) return "";
+  return (change.is_offline ? "# Access keys still work. This ends them, and the rules of the account:\n"
+                            : "# If the account is to lose its rules too:\n") +
+         steps;
+}
+
+// An access key works without a certificate.
+int revoke_access_keys(const Global& founder, const std::vector<std::string>& accounts) {
+  std::vector<lock::PolicyChange> changes;
+  const OneShot request{"cluster revoke", lock::Query(lock::GetPolicy{})};
+  const int code = request_once(founder, request, [&](const lock::Reply& reply) -> int {
+    const auto* policy = base::get_if<lock::PolicyView>(&reply);
+    if (policy == nullptr) return unexpected(reply);
+    if (!policy->is_whole) return fail("the founder no longer administers the cluster", cli::kNo);
+    for (const auto& key : policy->keys) {
+      if (std::ranges::count(accounts, key.account) > 0) changes.emplace_back(lock::RevokeKey{key.number});
+    }
+    return cli::kYes;
+  });
+  if (code != cli::kYes || changes.empty()) return code;
+  return change_policy(founder, changes, [&](const auto&) {
+    print_notice(founder.quiet, "revoked " + base::count_of(changes.size(), "access key"));
+  });
+}
+
+int make_administrator(const Global& global, const std::string& account) {
   const OneShot request{"cluster client", lock::Query(lock::GetPolicy{})};
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     // A first rule would lock all other clients out.
@@ -216,6 +244,15 @@ int execute(const Global& global, const ChangeKeys& change) {
   const auto added = has_list ? all->add_all() : base::Done{};
   const auto plan = added ? all->plan() : added.failure();
   if (!plan) return fail(plan.failure());
+  if (const auto accounts = revoked_accounts(change, list.value()); !accounts.empty() && !change.is_offline) {
+    const int code = revoke_access_keys(as_founder(global, change.directory, list.value()), accounts);
+    if (code != cli::kYes)
+      return fail(
+          "no certificate was revoked, because access keys may still work; repeat this, or add "
+          "--offline and end the keys with `lockctl access disallow " +
+              cli::shell_word(accounts.front()) + " --all`",
+          code);
+  }
   const auto home = net::home_folder();
   const bool installs = has_list && home && is_set_up_as(home.value(), list->user, plan->founder);
   return write_cluster(global, all.value(), plan.value(), installs, false,
@@ -232,7 +269,7 @@ int execute(const Global& global, const AddClient& client) {
   const auto plan = added ? all->plan() : added.failure();
   if (!plan) return fail(plan.failure());
   if (client.is_admin) {
-    const int code = make_administrator(global, client.directory, list.value(), client.name);
+    const int code = make_administrator(as_founder(global, client.directory, list.value()), client.name);
     if (code != cli::kYes) return code;
   }
   return update_and_report(global, plan->files, [&](const auto& written) {

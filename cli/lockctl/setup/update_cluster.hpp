@@ -21,6 +21,7 @@ struct ChangeKeys {
   CertDirectory directory;
   Rotation rotation;
   std::vector<std::string> revoked;  // hosts and clients
+  bool is_offline = false;           // Their access keys are not revoked.
 };
 int execute(const Global& global, const ChangeKeys& change);
 

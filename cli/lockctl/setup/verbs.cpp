@@ -12,8 +12,8 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kClusterHelp = R"(
-These commands write files; only `client --admin` contacts a server. A bundle is a text file with
-the addresses, certificates and private key of one machine. Every command can be repeated.
+These commands write files; only `client --admin` and `revoke` contact a server. A bundle is a text
+file with the addresses, certificates and private key of one machine. Every command can be repeated.
 
 Examples:
   # Three servers with TLS, and this user as their client
@@ -30,9 +30,9 @@ JSON output:
 
 Exit codes:
   0    The files were written, or were current
-  1    The servers refused the rule of `client --admin`
+  1    The servers refused the request of `client --admin` or `revoke`
   2    Usage error
-  120  That rule may or may not have been added; repeat the command
+  120  That request may or may not have been applied; repeat the command
   124  No server replied to it; set up the servers first
   125  Failed)";
 
@@ -80,7 +80,7 @@ Examples:
 constexpr const char* kClusterRevokeHelp = R"(
 Revoke the key of each client or server, and rewrite all bundles. Each machine refuses the key once
 it has its new bundle. A server and the founder get a new key at once; another client gets one from
-`lockctl cluster client`.
+`lockctl cluster client`. A client's access keys are revoked too, so the cluster must be running.
 
 Examples:
   # Lock a client out. Then set up the servers again
@@ -192,14 +192,16 @@ struct AddClientFlags {
 struct RevokeKeysFlags {
   std::vector<std::string> names;
   CertDirectory directory;
+  bool is_offline = false;
 
   void declare(Flags& flags) {
     flags.operand("NAME", names, "Account of a client, or host of a server");
+    flags.toggle("--offline", is_offline, "Contact no server, and leave the access keys working");
     directory.declare(flags);
   }
   Action read(const Global& global) const {
     if (std::ranges::count(names, "") > 0) throw UsageError("NAME is empty; name a client or a server");
-    return action_for(global, ChangeKeys{directory, Rotation::none, names});
+    return action_for(global, ChangeKeys{directory, Rotation::none, names, is_offline});
   }
 };
 

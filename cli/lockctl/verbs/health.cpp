@@ -44,8 +44,8 @@ Examples:
 Exit codes:
   0    Every Raft group has a leader that a majority follows, and no fault prevents grants. With
        --wait: every member is caught up
-  1    A group has no such leader, two leaders cannot reach each other, a fault prevents grants, no
-       server replied, or --wait timed out
+  1    A group has no such leader, two leaders cannot reach each other, a large message between two
+       servers is lost, a fault prevents grants, no server replied, or --wait timed out
   123  The servers belong to different clusters, which a CLUSTER column shows, two processes have
        the same id, or two leaders each have a majority
 
@@ -451,6 +451,10 @@ int print_health(const Global& global, std::optional<base::Duration> wait, std::
       findings.code = cli::kNo;
       findings.notices.emplace_back("the cluster grants nothing new until that is fixed");
     }
+  }
+  for (auto& line : describe_lossy_links(servers)) {
+    findings.code = cli::kNo;
+    findings.notices.push_back(std::move(line));
   }
   for (const auto& notice : findings.notices) print_notice(global.quiet, notice);
   return findings.code;

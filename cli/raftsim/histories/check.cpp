@@ -197,7 +197,8 @@ int exit_code_of(const std::vector<CheckedFile>& files) {
 int check(const CheckAsked& asked) {
   cli::use_huge_pages();
   if (const auto ready = prepare(asked.outlets, asked.files); !ready) return complain(ready.error()), kUsage;
-  const auto settings = check_settings(asked);
+  const auto free = cli::check_replaceable(asked.write, kBinaryHistoryOutput);
+  const auto settings = free ? check_settings(asked) : free.failure();
   if (!settings.ok()) {
     complain(settings.error());
     publish_errors(asked.outlets, {{"", settings.error()}});

@@ -47,10 +47,16 @@ Task<base::Status> ScheduledCall::read_job() {
   job_.ran_here = view->record && process_.is_on_this_machine(view->record->writer);
   job_.has_same_schedule = once_.schedule->explains(*job_.last, zones());
   // The record of a job that was removed has no schedule, and the servers refuse another zone.
-  if (!job_.has_same_schedule && !job_.last->schedule.empty() &&
+  if (!job_.has_same_schedule && !job_.last->schedule.empty() && !has_refused_schedule() &&
       !lock::have_other_zones(job_.last->schedule, once_.schedule->text()))
     process_.reports().on_other_schedule(once_, *job_.last);
   co_return base::Done{};
+}
+
+bool ScheduledCall::has_refused_schedule() const {
+  const auto& job = job_.view.job;
+  return job && job->refuses_schedule(client::agreed_text(*once_.schedule, &job_.view, zones()),
+                                      process_.wall_millis());
 }
 
 // A machine that cannot look up the job's zone uses its text, because the servers compare the texts.
@@ -98,11 +104,32 @@ Task<CallEnd> ScheduledCall::run_unclaimed_periods(const std::vector<lock::Perio
   co_return CallEnd{code};
 }
 
+// The next call then changes the job's schedule, as it does after any edit of a crontab.
+Task<int> ScheduledCall::allow_former_schedule(std::string context) {
+  Connection connection(process_);
+  const Process::Purpose purpose{once_.lock.ttl, "once"};
+  const auto opened = co_await connection.open(purpose);
+  if (!opened) co_return process_.fail(opened.failure());
+  const auto text = client::agreed_text(*once_.schedule, &job_.view, zones());
+  const client::Question request = lock::Operation(lock::RemoveJob{job_.view.name, text});
+  const auto outcome = co_await process_.ask(request, settings_.timeout);
+  co_await process_.close();
+  if (reply_as<lock::Updated>(outcome)) {
+    process_.reports().on_notice(once_.lock.name + " changes back to '" + text + "' with its next call");
+    co_return 0;
+  }
+  const auto* refused = reply_as<lock::Refused>(outcome);
+  if (refused == nullptr) co_return process_.fail(context + process_.why_not_reached(settings_.timeout));
+  process_.reports().on_refusal(*refused, kFailed, context);
+  co_return kFailed;
+}
+
 // A rerun that is skipped leaves the job in the list, but no run, no result and no status record.
 Task<int> ScheduledCall::declare() {
   const auto context = "cannot declare " + once_.lock.name + ": ";
   const auto known = co_await read_job();
   if (!known) co_return process_.fail(context + known.error());
+  if (has_refused_schedule()) co_return co_await allow_former_schedule(context);
   if (job_.view.job) {
     process_.reports().on_notice(
         once_.lock.name +

@@ -30,6 +30,8 @@ class ScheduledCall {
   // an unreachable cluster is a `system` error.
   Task<base::Status> read_job();
   const KnownJob& job() const { return job_; }
+  // Returns true if the caller has a former schedule of the job, and the new one is in use.
+  bool has_refused_schedule() const;
   // Is the next request.
   Once& once() { return once_; }
   void set_claim(const lock::Period& current, lock::PeriodClaim claim);
@@ -39,6 +41,7 @@ class ScheduledCall {
  private:
   Task<client::Outcome> read_status(Duration timeout);
   Task<int> declare();
+  Task<int> allow_former_schedule(std::string context);
   Task<CallEnd> read_and_run();
   Task<CallEnd> run_claimed_periods();
   Task<CallEnd> run_unclaimed_periods(const std::vector<lock::Period>& periods);

@@ -106,6 +106,11 @@ void hide_ranges(const lock::Machine& machine, const Call& call, lock::Reply& re
   location->names = std::move(*own);
 }
 
+bool probes_links(const Call& call) {
+  const auto* query = lock::query_in<lock::GetHealth>(call.request);
+  return query != nullptr && query->probes_links;
+}
+
 }  // namespace
 
 const lock::Identity& server_identity() {
@@ -129,6 +134,7 @@ void CallTable::receive(ConnectionId connection, const wire::Frame& frame, const
   if (cannot_merge_backup(groups_, call)) return reply(call, refusal(lock::Code::client_too_old));
   if (!reserve_memory(call, frame.payload.size())) return reply(call, no_room());
   if (const auto* ask = lock::admin_in<lock::AskRedisPort>(call.request)) return ask_redis_port(call, *ask);
+  if (probes_links(call)) return probe_links(call);
   if (needs_router(groups_, call.request)) return attach_router(call).start();
   call.tickets.push_back(submit(opened.value(), call.pass_on));
 }
@@ -177,6 +183,14 @@ void CallTable::ask_redis_port(Call& call, const lock::AskRedisPort& request) {
   if (refused && !call.by.is_server) return reply(call, std::move(*refused));
   ports_.observer.ask_redis_port(
       request, while_open(call, [this, &call](lock::Reply state) { reply(call, std::move(state)); }));
+}
+
+void CallTable::probe_links(Call& call) {
+  ports_.peers.probe_links([this, weak = call.weak_from_this()](const std::vector<std::string>& addresses) {
+    lossy_links_ = addresses;
+    if (const auto alive = weak.lock(); alive && alive->is_open)
+      alive->tickets.push_back(submit(alive, false));
+  });
 }
 
 CallHandler& CallTable::attach_router(Call& call) {
@@ -335,6 +349,7 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
     health->certificates = ports_.observer.certificates();
     health->redis_address = ports_.observer.redis_address();
     health->wall_time_us = ports_.observer.wall_time_us();
+    if (probes_links(call)) health->lossy_links = lossy_links_;
   }
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
     ports_.clients.refused(call.connection, *refused);

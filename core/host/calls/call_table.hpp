@@ -54,6 +54,7 @@ class CallTable final : private LocalGroups::Listener {
   base::Result<CallPtr> open(ConnectionId connection, const wire::Frame& frame, const lock::Identity& by);
   bool reserve_memory(Call& call, std::size_t payload_bytes);
   void ask_redis_port(Call& call, const lock::AskRedisPort& request);
+  void probe_links(Call& call);
   CallHandler& attach_router(Call& call);
 
   node::Ticket submit(CallPtr call, bool may_forward);
@@ -88,6 +89,7 @@ class CallTable final : private LocalGroups::Listener {
   base::Histogram latency_ns_;
   base::Histogram wait_ms_;
   std::uint64_t routed_calls_ = 0;
+  std::vector<std::string> lossy_links_;  // by the last probe
 };
 
 }  // namespace host

@@ -45,6 +45,9 @@ class Peers {
   // Who belongs to the cluster from now on, and where they are reached. Who isn't among them may still be
   // answered for a while: a member's removal is told to it.
   virtual void members(const raft::Configuration& configuration) = 0;
+  // Calls `done` at once or later with lock::Health::lossy_links.
+  using OnProbed = std::function<void(const std::vector<std::string>&)>;
+  virtual void probe_links(const OnProbed& done) { done({}); }
 };
 
 // Memory that is charged to a client until this object is destroyed, which any thread may do.
@@ -107,7 +110,7 @@ class Observer {
   virtual std::vector<lock::CertificateExpiry> certificates() const { return {}; }
   // Returns the address at which Redis clients reach this server, or "" if it has no Redis port.
   virtual std::string redis_address() const { return {}; }
-  // Returns the machine's wall time since 1970, or 0 if it is unknown. It is only reported.
+  // Returns the machine's wall time since 1970, or 0 if it is unknown. No lease depends on it.
   virtual std::int64_t wall_time_us() const { return 0; }
   // Calls `reply` at most once, at once or later.
   virtual void ask_redis_port(const lock::AskRedisPort&, const std::function<void(lock::Reply)>& reply) {

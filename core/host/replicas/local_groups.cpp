@@ -38,6 +38,7 @@ void LocalGroups::add(GroupId group, node::Recovered recovered) {
   replicas_[group] = std::make_unique<Replica>(config, tuning_, std::move(recovered), ports_.clock.now());
   mark_ready(group);
   if (disk_free_bytes_) enqueue(group, node::DiskSpace{*disk_free_bytes_});
+  if (wall_offset_) enqueue(group, node::WallOffset{*wall_offset_});
   if (list_findings_ != node::ListFindings{}) enqueue(group, node::Input(list_findings_));
   if (is_outdated_) enqueue(group, node::Outdated{});
 }
@@ -208,7 +209,19 @@ Instant LocalGroups::wake_at() const {
   return std::min(timers_.empty() ? base::kNever : timers_.begin()->first, liveness_.wake_at());
 }
 
+// The two clocks are not read at the same moment, so their difference varies a little.
+void LocalGroups::read_wall_clock() {
+  constexpr lock::Millis kWallClockJitterMax{100};
+  const std::chrono::microseconds wall(ports_.observer.wall_time_us());
+  const auto offset = std::chrono::floor<lock::Millis>(wall - ports_.clock.now().since_origin);
+  if (wall.count() == 0 || (wall_offset_ && std::chrono::abs(offset - *wall_offset_) <= kWallClockJitterMax))
+    return;
+  wall_offset_ = offset;
+  for (const auto& [group, replica] : replicas_) enqueue(group, node::WallOffset{offset});
+}
+
 void LocalGroups::step(Instant now) {
+  read_wall_clock();
   for (const auto group : std::exchange(stepped_, {})) {
     finish_step(now, group, *replicas_.at(group));
     metrics_.on_stepped(group, *replicas_.at(group));

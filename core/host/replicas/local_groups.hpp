@@ -108,6 +108,7 @@ class LocalGroups {
 
   void mark_ready(GroupId group);
   void set_timer(GroupId group, Instant at);
+  void read_wall_clock();
   void step_groups(Instant now, const std::set<GroupId>& groups);
   void finish_step(Instant now, GroupId group, Replica& replica);
   void fill_in_leader(const Replica& replica, Instant now, lock::Reply& reply) const;
@@ -124,6 +125,7 @@ class LocalGroups {
   std::map<GroupId, node::Recovered> bootstrapping_;
   std::map<NodeId, node::Announcement> announced_;
   std::optional<std::uint64_t> disk_free_bytes_;
+  std::optional<lock::Millis> wall_offset_;  // that the replicas know
   node::ListFindings list_findings_;
   bool is_outdated_ = false;
   Liveness liveness_;

@@ -112,6 +112,10 @@ struct Backlog {
 struct DiskSpace {
   std::uint64_t bytes;
 };
+// The machine's wall clock shows Instant::since_origin plus this, since 1970.
+struct WallOffset {
+  lock::Millis offset;
+};
 struct TimerFired {};
 struct Durable {
   raft::WriteId write;
@@ -146,7 +150,7 @@ struct ListFindings {
 struct Outdated {};
 using Input =
     base::Variant<Received, SlotPtr, Abandoned, Announced, Silent, Backlog, DiskSpace, TimerFired, Durable,
-                  MessagesDelivered, WantedMembers, ServerReadiness, ListFindings, Outdated>;
+                  MessagesDelivered, WantedMembers, ServerReadiness, ListFindings, Outdated, WallOffset>;
 
 struct Response {
   Ticket ticket;

@@ -23,13 +23,13 @@ lock::Millis WantedHolds::oldest_age(const lock::Machine& machine, base::LogTime
         lock::append_endless_holds(machine.state(), request, wanted);
     }
   }
-  auto since = now;
+  lock::Millis oldest(0);
   for (const lock::Token token : wanted) {
     const auto hold = machine.holds().find(token);
-    if (hold != machine.holds().end() && hold->second.is_endless())
-      since = std::min(since, hold->second.since);
+    if (hold == machine.holds().end() || !hold->second.is_endless()) continue;
+    oldest = std::max(oldest, machine.state().head.age_of(hold->second.since, hold->second.wall_since, now));
   }
-  return now - since;
+  return oldest;
 }
 
 }  // namespace node

@@ -18,8 +18,6 @@ constexpr std::uint64_t kLostEntriesMax = std::uint64_t{1} << 30;
 // A log that begins here still has 2^40 positions.
 constexpr std::uint64_t kFirstIndexMax = std::uint64_t{3} << (lock::kIndexBits - 2);
 
-// The epoch has been above this since 2024.
-constexpr std::uint64_t kPacedFrom = std::uint64_t{1} << 48;
 // The pace is 3 % slower than the epoch, for a leader whose clock runs fast.
 constexpr base::Duration kPacePerNumber = std::chrono::nanoseconds(528);
 // This is enough for the largest transaction in the widest lane.
@@ -66,7 +64,7 @@ std::uint64_t first_index_of(std::uint64_t epoch, std::uint64_t last) {
 std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Machine& machine,
                                               const lock::Sequenced& request) {
   const auto& last = machine.counters();
-  if (std::max(last.token.value, last.revision.value) < kPacedFrom) return std::nullopt;
+  if (std::max(last.token.value, last.revision.value) < lock::kClockTokensMin.value) return std::nullopt;
   const std::uint64_t stride = lock::lane_of(machine.placement(), machine.level()).stride;
   const auto cost = kPacePerNumber * static_cast<std::int64_t>(stride * numbers_taken_by(request.operation));
   if (stride == 1 || cost == base::Duration::zero()) return std::nullopt;

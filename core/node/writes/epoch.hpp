@@ -13,6 +13,8 @@
 
 namespace node {
 
+inline constexpr std::chrono::sys_days kEpochOrigin{std::chrono::year{2020} / 1 / 1};
+
 // Returns a token above all that this cluster has issued, including those in the lost end of its log.
 lock::Token next_epoch(lock::Token token);
 // Returns an epoch above `highest`, the highest known token or revision. It rises by 1.95 million a second.

@@ -78,11 +78,13 @@ void Proposals::add(SlotPtr request) {
 void Proposals::propose() {
   auto& raft = context_.raft();
   if (!raft.is_leader()) {
+    if (raft.leader()) wall_clock_.on_other_leader();
     for (const auto& request : std::exchange(batch_, {}).requests) context_.redirect(request->ticket);
     return;
   }
   // The batch waits for the end of a leadership transfer.
   if (!raft.takes_proposals()) return;
+  if (auto clock = wall_clock_.take_due()) append({make_slot({}, std::move(*clock))});
   withdraw_disconnected();
   if (auto step = moves_.take_due()) add(make_slot({}, lock::Command(std::move(*step))));
   if (!must_wait()) append_batch();
@@ -336,6 +338,7 @@ void Proposals::on_names_exported(const lock::KeyRange& names) {
 
 void Proposals::on_elected() {
   barrier_ = raft::Index(0);
+  wall_clock_.on_elected();
   pacer_.restart(context_.now());
 }
 

@@ -16,6 +16,7 @@
 #include "core/node/writes/large_requests.hpp"
 #include "core/node/writes/move_steps.hpp"
 #include "core/node/writes/shard_outbox.hpp"
+#include "core/node/writes/wall_clock.hpp"
 
 namespace node {
 
@@ -45,6 +46,7 @@ class Proposals {
   void on_names_exported(const lock::KeyRange& names);
   void on_names_imported() { pacer_.restart(context_.now()); }
   void on_elected();
+  void set_wall_offset(lock::Millis offset) { wall_clock_.set_offset(offset); }
   // Treats the clients of all queued acquires as disconnected, so that none of them receives a grant.
   void dismiss_waiters();
   void on_stepped_down();
@@ -84,6 +86,7 @@ class Proposals {
   ShardOutbox& outbox_;
   CounterPacer pacer_;
   MoveSteps moves_{context_};
+  WallClock wall_clock_{context_};
   KeyReservations reservations_{context_};
   LargeRequests large_{context_.tuning().large_value_bytes};
   Batch batch_;

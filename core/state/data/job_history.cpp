@@ -129,6 +129,22 @@ void set_options(Job& job, const RunStart& start, const Rules& rules) {
   }
 }
 
+// An older caller does not state the next period, which is then taken to be as long as this one.
+std::int64_t end_of_next(const Period& period, const std::optional<PeriodClaim>& claim) {
+  if (claim && claim->next_ends) return *claim->next_ends;
+  return 2 * limited_time(period.ends) - limited_time(period.begins);
+}
+
+// Call this before the job's period becomes `period`.
+void use_schedule(Job& job, const Period& period, const ForJob& request) {
+  const bool has_own = request.terms && request.terms->period;
+  job.in_use_until = end_of_next(has_own ? *request.terms->period : period, request.claim);
+  if (period.schedule == job.period.schedule) return;
+  std::erase_if(job.former, [&](const Period& one) { return one.schedule == period.schedule; });
+  if (job.former.size() >= kFormerSchedulesMax) job.former.erase(job.former.begin());
+  job.former.push_back(job.period);
+}
+
 void start_period(Context& ctx, const std::string& name, Job& job, const RunStart& start) {
   const ForJob& request = *start.request.job();
   const PeriodSpan span = span_of(start.period);
@@ -192,6 +208,8 @@ const JobPeriods& periods_of(const State& state, const std::string& name, JobPer
 void record_call(Context& ctx, const Caller& caller, const Once& request) {
   Job& job = *edit_job(ctx, request.name);
   end_orphaned_run(ctx, request.name, job);
+  if (ctx.head.rules().refuses_former_schedules && request.period->schedule == job.period.schedule)
+    job.in_use_until = std::max(job.in_use_until, end_of_next(*request.period, request.claim));
   const auto wall = request.called_at != 0 ? request.called_at : request.period->begins;
   observe_clock(job,
                 {*request.period, wall, ctx.head.stamp, caller.session.who.view(), tenure_of(request.claim)});
@@ -239,6 +257,8 @@ void record_start(Context& ctx, const std::string& name, RunStart start) {
     run.is_rerun = start.is_earlier || (has_run && !is_first);
   }
   if (job.periods) start_period(ctx, name, job, start);
+  if (!start.is_earlier && ctx.head.rules().refuses_former_schedules)
+    use_schedule(job, period, *start.request.job());
   if (!start.is_earlier) job.period = period;
   append_run(job, std::move(run), ctx.head.limits.tuning);
 }
@@ -257,6 +277,12 @@ bool record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end) 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request) {
   if (const auto name = check_name(request.name); !name) return name.failure();
   if (ctx.jobs.find(request.name) == nullptr) return Updated{0};
+  if (const auto& schedule = request.former_schedule; !schedule.empty()) {
+    const auto is_named = [&](const Period& one) { return one.schedule == schedule; };
+    if (std::erase_if(ctx.jobs.edit(request.name).former, is_named) == 0) return Updated{0};
+    ctx.audit(request.name, AuditWhat::job, Token(), caller.session.who, "may change back to " + schedule);
+    return Updated{1};
+  }
   ctx.jobs.take(request.name);
   // Clients report a record with a schedule as late, because its job may have last run below level 3.
   if (const RecordState* record = ctx.records.find(request.name);

@@ -96,6 +96,7 @@ Revision write_record(Context& ctx, const std::string& name, RecordState record,
   const Revision revision = ctx.next_revision();
   record.revision = revision;
   record.written = ctx.head.stamp;
+  record.wall_written = ctx.head.wall_time();
   record.touched = ++ctx.head.last.touch;
   ctx.out.events.push_back(
       StatusChanged{name, record.state, revision, record.token, session, record.writer, record.code});

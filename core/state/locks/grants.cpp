@@ -155,6 +155,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   hold.by = caller.session.by;
   hold.note = std::move(request.note);
   hold.since = now;
+  hold.wall_since = ctx.head.wall_time();
   hold.locks = request.any() > 0 ? choose_from_pool(ctx, request) : std::move(request.locks);
   if (ctx.head.rules().assigns_slots) hold.slots = choose_slots(ctx.locks, hold.locks);
   hold.entries.push_back(new_entry(caller, request, has_waited));

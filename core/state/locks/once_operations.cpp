@@ -74,7 +74,8 @@ Outcome finish_late(Context& ctx, const Caller& caller, const FinishOnce& reques
   if (ctx.records.find(request.name) && ctx.policy().allows(ctx.account.view(), Right::lock, request.name)) {
     ctx.will_change_record(request.name);
     ctx.records.update(request.name, [&](RecordState& record) {
-      record.late.push_back({request.token, request.code, caller.session.who, ctx.head.stamp});
+      record.late.push_back(
+          {request.token, request.code, caller.session.who, ctx.head.stamp, ctx.head.wall_time()});
       if (record.late.size() > ctx.head.limits.tuning.late_results) record.late.erase(record.late.begin());
     });
   }

@@ -150,10 +150,24 @@ std::optional<Refused> refuse_other_zone(const Context& ctx, const Waiting& requ
                  std::string(zone_of_schedule(known->schedule)), std::string(zone_of_schedule(own)));
 }
 
+// A rerun by hand leaves the job's schedule as it is.
+std::optional<Refused> refuse_former_schedule(const Context& ctx, const Waiting& request) {
+  const ForJob& call = *request.job();
+  const Job* job = ctx.jobs.find(request.first_name());
+  if (job == nullptr || !call.terms || !call.terms->period || (call.claim && call.claim->again))
+    return std::nullopt;
+  const Period& own = *call.terms->period;
+  if (!job->refuses_schedule(own.schedule, call.called_at != 0 ? call.called_at : own.begins))
+    return std::nullopt;
+  return refusal(Code::once_option_differs, request.first_name(), std::string(kNewerScheduleOption),
+                 job->period.schedule, own.schedule);
+}
+
 }  // namespace
 
 std::optional<Outcome> answer_by_job(Context& ctx, const Waiting& request) {
   if (auto refused = refuse_other_zone(ctx, request)) return std::move(*refused);
+  if (auto refused = refuse_former_schedule(ctx, request)) return std::move(*refused);
   if (!request.job()->claim) return skip_if_paused(ctx, request);
   const std::string& name = request.locks.front().name;
   if (auto refused = refuse_by_record(ctx, name, request)) return std::move(*refused);

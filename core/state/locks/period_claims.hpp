@@ -11,7 +11,7 @@
 namespace lock {
 
 // Returns nullopt if the Once needs the name in order to run, or waits for a rerun of its period. Without a
-// claim, only a pause or its time zone can answer it.
+// claim, only a pause or its schedule can answer it.
 std::optional<Outcome> answer_by_job(Context& ctx, const Waiting& request);
 // Begins the run of a request that answer_by_job() has not answered, and completes its hold and its reply.
 void begin_claimed_run(Context& ctx, const Caller& caller, const Waiting& request, Hold& hold,

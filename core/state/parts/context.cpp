@@ -37,6 +37,7 @@ void Context::audit(AuditRecord&& record) {
   const bool has_groups = shards.placement() != nullptr && shards.placement()->last;
   const std::uint64_t by_clock = head.epoch.floor.value + (head.stamp.ms - head.epoch.began.ms) * kGroups;
   last = has_groups ? Lane{kGroups, shards.group().value}.next_after(std::max(last, by_clock)) : last + 1;
+  record.wall_at = head.wall_time();
   state.audit.add(last, std::move(record), head.limits.audit_entries);
 }
 

@@ -1,6 +1,7 @@
 // The scalar values of the replicated state. Every part reads them; none of them is indexed.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -49,8 +50,23 @@ struct Header {
   std::vector<base::NodeId> full_disks = {};
   Epoch epoch = {};
   UncountedQuotas uncounted_quotas = {};
+  std::int64_t wall_offset = 0;  // See SetWallClock. It is 0 until a leader has set it.
 
   const Rules& rules() const { return Rules::at(level); }
+
+  // Returns the time of this entry in milliseconds since 1970, or 0 if that is unknown. Rows keep it only to
+  // show their age. No decision depends on it.
+  std::int64_t wall_time() const {
+    return wall_offset == 0 ? 0 : wall_offset + static_cast<std::int64_t>(stamp.ms);
+  }
+  // Returns the age of an event with these two times, which includes the outages since. A wrong wall clock
+  // never makes it less than the log clock has measured.
+  Millis age_of(LogTime at, std::int64_t wall_at, LogTime now) const {
+    const Millis measured = time_between(at, now);
+    if (wall_at == 0 || wall_offset == 0) return measured;
+    const Millis by_wall(wall_offset + static_cast<std::int64_t>(now.ms) - limited_time(wall_at));
+    return std::max(measured, std::min(by_wall, kNoExpiry));
+  }
 
   // Returns the part of a client's warning that the state keeps.
   std::string_view kept_warning(std::string_view text) const {

@@ -1,5 +1,6 @@
 #include "core/state/parts/job_table.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/state/types/group_message.hpp"
@@ -21,6 +22,9 @@ Invalid validate_job(const std::string& name, const Job& job, const Validator& v
   if (!check_name(name) || validator.shards.other_owner(name)) return "a job has an invalid name";
   if (job.period.begins >= job.period.ends || !validator.fits(job.period.schedule.size()))
     return "a job has an invalid period";
+  const auto fits = [&](const Period& one) { return validator.fits(one.schedule.size()); };
+  if (job.former.size() > kFormerSchedulesMax || !std::ranges::all_of(job.former, fits))
+    return "a job has invalid former schedules";
   if (job.runs.size() > Tuning{}.job_runs) return "a job has too many runs";
   for (const JobRun& run : job.runs) {
     if (!is_valid_run(run, validator)) return "a job has an invalid run";

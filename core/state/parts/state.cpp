@@ -142,6 +142,7 @@ std::uint64_t State::digest() const {
   jobs.digest(hasher);
   pools.digest(hasher);
   if (!head.uncounted_quotas.empty()) hasher(head.uncounted_quotas);
+  if (head.wall_offset != 0) hasher(head.wall_offset);
   return hasher.value();
 }
 

@@ -50,7 +50,8 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.jobs().size(),
           machine.pool_members().size(),
           machine.state().head.epoch,
-          machine.state().head.uncounted_quotas};
+          machine.state().head.uncounted_quotas,
+          machine.state().head.wall_offset};
 }
 
 // Puts elements into a piece until one is too many, and knows where that one stands.

@@ -89,7 +89,9 @@ base::Result<Machine> build_machine(const std::vector<Machine>& replicas, const 
                                {},
                                rows.jobs.size(),
                                rows.members.size(),
-                               first.state().head.epoch});
+                               first.state().head.epoch,
+                               {},
+                               first.state().head.wall_offset});
   const auto add_all = [&](const auto& elements) {
     for (const auto& [key, element] : elements) {
       if (status) status = rebuild.add(key, element);

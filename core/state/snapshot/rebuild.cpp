@@ -37,6 +37,7 @@ base::Status Rebuild::begin(const Head& head) {
     return verdict("the grace period is out of range");
   if (head.epoch.began > head.stamp) return verdict("the last recovery has a time in the future");
   state_.head = {head.level, limits, head.stamp, last, head.rest, head.full_disks, head.epoch};
+  state_.head.wall_offset = limited_time(head.wall_offset);
   if (const Invalid invalid = state_.restore_policy(Policy(head.policy), head.uncounted_quotas))
     return verdict(invalid);
   if (head.placement) state_.shards = ShardState(*head.placement);

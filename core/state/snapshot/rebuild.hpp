@@ -43,9 +43,11 @@ class Rebuild {
     std::uint64_t pool_members = 0;
     Epoch epoch = {};
     UncountedQuotas uncounted_quotas = {};
+    std::int64_t wall_offset = 0;
     FIELDS(stamp, counters, rest, settings, sessions, holds, blocks, records, audits,
            SINCE(2, policy, full_disks, keys, placement),
-           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members, epoch), IGNORABLE_SINCE(4, uncounted_quotas));
+           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members, epoch), IGNORABLE_SINCE(4, uncounted_quotas),
+           IGNORABLE_SINCE(7, wall_offset));
   };
 
   // The bounds that no setting moves are taken from `limits`.

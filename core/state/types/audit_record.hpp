@@ -48,9 +48,10 @@ struct AuditRecord {
   base::Bytes by = {};          // the account whose request did it
   Refused refusal = {};         // takes the place of `why` in an entry of a refusal
   bool is_unannounced = false;  // See AuditEntry.
+  std::int64_t wall_at = 0;     // See Header::wall_time().
   FIELDS(
       name, what, token, who, [&] { what == AuditWhat::refused ? archive(refusal) : archive(why); }, at,
-      SINCE(2, by), IGNORABLE_SINCE(5, is_unannounced));
+      SINCE(2, by), IGNORABLE_SINCE(5, is_unannounced), IGNORABLE_SINCE(7, wall_at));
 };
 inline std::string why_of(const AuditRecord& record) {
   return record.what == AuditWhat::refused ? released_text(record.refusal) : record.why;

@@ -20,6 +20,8 @@ namespace lock {
 inline constexpr Token kTokenEnd{std::uint64_t{1} << 53};
 // A recovery starts its tokens at most here, so that enough remain.
 inline constexpr Token kEpochMax{kTokenEnd.value / 2};
+// The epoch has been above this since 2024, and no cluster counts that far from 1.
+inline constexpr Token kClockTokensMin{std::uint64_t{1} << 48};
 
 // The two marks of a Release. 0.3.0 ended the newest entry, and 0.4.0 the one that its client had inferred.
 enum class ReleaseMark : std::uint8_t { newest = 1, inferred = 2 };
@@ -89,9 +91,10 @@ struct Hold {
   bool is_run_without_record = false;  // like `once`, but only the job's row knows the run
   std::vector<EndedEntry> ended = {};  // the oldest first
   base::Bytes kept_for = {};           // See Renew. It is cleared when an entry ends.
+  std::int64_t wall_since = 0;         // See Header::wall_time().
   FIELDS(owner, acquirer, who, note, since, locks, entries, detached_end, max_end, lock_delay, once,
          SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record), IGNORABLE_SINCE(4, ended),
-         IGNORABLE_SINCE(5, kept_for));
+         IGNORABLE_SINCE(5, kept_for), IGNORABLE_SINCE(7, wall_since));
 
   bool is_run() const { return once || is_run_without_record; }
   bool is_detached() const { return std::ranges::any_of(entries, &HoldEntry::detached); }

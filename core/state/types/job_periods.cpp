@@ -126,6 +126,7 @@ std::size_t bytes_of_details(const Job& job) {
     bytes += kPeriodBytes * (job.periods->entries.size() + kForgottenSpansMax);
     for (const PeriodEntry& entry : job.periods->entries) bytes += entry.failed_at ? kPeriodBytes : 0;
   }
+  for (const Period& former : job.former) bytes += kPeriodBytes + former.schedule.size();
   if (job.clock) bytes += kPeriodBytes * (job.clock->witnesses.size() + 2);
   if (job.options) bytes += kPeriodBytes + job.options->input.size();
   if (const auto& pause = job.pause)

@@ -33,7 +33,7 @@ bool are_valid(const JobPeriods& periods);
 
 // An upper bound of the encoded size of a span or an entry.
 inline constexpr std::size_t kPeriodBytes = 40;
-// Returns an upper bound of the encoded size of what levels 4 and 5 have added to the job.
+// Returns an upper bound of the encoded size of what the levels from 4 on have added to the job.
 std::size_t bytes_of_details(const Job& job);
 
 }  // namespace lock

@@ -36,7 +36,8 @@ struct LateState {
   std::int64_t code = 0;
   base::Bytes who;
   LogTime at;
-  FIELDS(token, code, who, at);
+  std::int64_t wall_at = 0;  // See Header::wall_time().
+  FIELDS(token, code, who, at, IGNORABLE_SINCE(7, wall_at));
 };
 
 struct RecordState {
@@ -58,8 +59,10 @@ struct RecordState {
   // This is set once the writer of `running` has failed. It is the newest token that the name had then.
   Token orphaned_at = {};
   base::Bytes warning = {};
+  std::int64_t wall_written = 0;  // See Header::wall_time().
   FIELDS(state, code, value, writer, token, attempt_token, attempt, revision, written, end, cut, once, late,
-         touched, SINCE(2, begun), IGNORABLE_SINCE(4, orphaned_at), IGNORABLE_SINCE(5, warning));
+         touched, SINCE(2, begun), IGNORABLE_SINCE(4, orphaned_at), IGNORABLE_SINCE(5, warning),
+         IGNORABLE_SINCE(7, wall_written));
 };
 
 struct KeyState {

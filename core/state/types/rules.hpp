@@ -210,6 +210,10 @@ struct Rules {
   bool leases_released_entries = level >= base::kLevelSeventh;
   // The lock delay follows the release of work that was canceled or stopped.
   bool delays_after_stops = level >= base::kLevelSeventh;
+  // The leader writes its wall clock into the log.
+  bool keeps_wall_times = level >= base::kLevelSeventh;
+  // A job refuses its former schedules while the new one is in use.
+  bool refuses_former_schedules = level >= base::kLevelSeventh;
 };
 
 inline const Rules& Rules::at(base::Level level) {

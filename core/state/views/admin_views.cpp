@@ -50,7 +50,7 @@ AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now) {
         !trail.entries.empty() && (trail.entries.size() >= limits.listed || bytes > limits.listed_bytes);
     if (trail.more) break;
     trail.entries.push_back({number, name_of(record.what), record.token, std::string(record.who.view()),
-                             std::move(why), time_between(record.at, now), record.name,
+                             std::move(why), state.head.age_of(record.at, record.wall_at, now), record.name,
                              std::string(record.by.view()), record.is_unannounced});
   }
   return trail;
@@ -79,7 +79,8 @@ PolicyView view_policy(const State& state, const Identity& by, LogTime now) {
   for (const auto& [digest, key] : policy.state().keys) {
     if (!view.is_whole && key.account != *account) continue;
     const auto left = key.ends ? std::optional(time_between(now, *key.ends)) : std::nullopt;
-    view.keys.push_back({key.number, key.account, key.note, time_between(key.made, now), left});
+    view.keys.push_back(
+        {key.number, key.account, key.note, state.head.age_of(key.made, key.wall_made, now), left});
   }
   std::ranges::sort(view.keys, {}, &PolicyView::Key::number);
   std::size_t index = 0;

@@ -37,7 +37,7 @@ std::size_t size_of(const NameView& row) {
   return bytes;
 }
 
-Record view_record(const RecordState& record, LogTime now) {
+Record view_record(const Header& head, const RecordState& record, LogTime now) {
   Record view;
   view.state = record.state;
   view.code = record.code;
@@ -46,16 +46,17 @@ Record view_record(const RecordState& record, LogTime now) {
   view.token = record.token;
   view.attempt = record.attempt;
   view.revision = record.revision;
-  view.age = time_between(record.written, now);
+  view.age = head.age_of(record.written, record.wall_written, now);
   if (record.end) view.left = time_between(now, *record.end);
   view.cut = record.cut;
   view.warning = record.warning.view();
   if (const auto& terms = record.once) {
     view.once = OnceView{terms->attempts, terms->on_fail, terms->input, terms->period, {}};
-    if (record.begun) view.once->begun = time_between(*record.begun, now);
+    if (record.begun) view.once->begun = view.age + time_between(*record.begun, record.written);
   }
   for (const LateState& late : record.late)
-    view.late.push_back({late.token, late.code, std::string(late.who.view()), time_between(late.at, now)});
+    view.late.push_back(
+        {late.token, late.code, std::string(late.who.view()), head.age_of(late.at, late.wall_at, now)});
   return view;
 }
 
@@ -69,7 +70,7 @@ Holder view_holder(const State& state, const Holding& holding, const std::string
   view.detached = std::ranges::any_of(
       hold.entries, [](const HoldEntry& one) { return one.detached && !one.terms.is_pinned; });
   view.entries = static_cast<std::uint32_t>(hold.entries.size());
-  view.held_for = time_between(hold.since, now);
+  view.held_for = state.head.age_of(hold.since, hold.wall_since, now);
   view.left = time_between(now, hold_end(hold, state.sessions, state.head.stamp));
   if (holding.slot != kNoSlot) view.slot = holding.slot;
   view.by = hold.by.view();
@@ -149,7 +150,7 @@ NameView view_row(const State& state, const std::string& name, const LockState* 
     view.grace_period = time_between(now, grace->until);
     view.blocked_for = std::max(view.blocked_for, view.grace_period);
   }
-  if (record != nullptr) view.record = view_record(*record, now);
+  if (record != nullptr) view.record = view_record(state.head, *record, now);
   if (const Job* job = state.jobs.find(name)) view.job = view_job(state, name, *job, now);
   if (const PoolMember* member = state.pools.find(name)) {
     view.member = *member;

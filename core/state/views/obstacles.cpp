@@ -13,7 +13,7 @@ std::optional<Obstacle> obstacle_at(const State& state, const Wanted& wanted, Wa
   if (!lock.holders.empty()) {
     const Hold& hold = state.locks.holds().at(lock.holders.front().token);
     obstacle.holder = hold.who.view();
-    obstacle.held_for = time_between(hold.since, now);
+    obstacle.held_for = state.head.age_of(hold.since, hold.wall_since, now);
   } else if (!lock.blocked_by.empty()) {
     const Millis left = time_between(now, blocked_until(state, lock));
     obstacle.holder = is_endless(left) ? "nobody (blocked until the owner of a broken hold releases it)"

@@ -13,6 +13,10 @@ image:
 # After a change, running servers report an outdated --members list until they restart.
 replicas: 3
 
+# If you apply the output of `helm template`, set this once the cluster runs. Servers that have all lost their
+# volumes then found no empty cluster. `helm install` records that by itself.
+founded: false
+
 # Set secretName, certManager.enabled or insecure.
 tls:
   # Existing secrets, each with the keys tls.crt, tls.key and ca.crt.

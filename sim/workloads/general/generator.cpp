@@ -309,9 +309,10 @@ void Generator::fill(lock::Once& request) {
 
 lock::PeriodClaim Generator::draw_claim(const lock::Period& current) {
   lock::PeriodClaim claim;
-  auto& [missed, again, grace, delay_max, tenure] = claim;
+  auto& [missed, again, grace, delay_max, tenure, next_ends] = claim;
   tenure = 0;  // The leader sets it.
   if (current.latest % 2 == 0) delay_max = lock::Millis((current.ends - current.begins) / 2);
+  if (current.latest > current.begins) next_ends = current.ends + (current.latest - current.begins);
   const auto earlier = [&](std::int64_t count) {
     const auto shift = count * (current.ends - current.begins);
     return lock::PeriodSpan{current.begins - shift, current.ends - shift};
@@ -366,8 +367,15 @@ void Generator::fill(lock::ChangePool& request) {
 }
 
 void Generator::fill(lock::RemoveJob& request) {
-  auto& [name] = request;
+  auto& [name, former_schedule] = request;
   name = draw_name(Use::job);
+  if (percent(50)) former_schedule = draw_period().schedule;
+}
+
+void Generator::fill(lock::GetHealth& query) {
+  auto& [probes_links, padding] = query;
+  probes_links = percent(30);
+  if (percent(30)) padding = "padding";
 }
 
 // Most pauses end soon, so that the job keeps running.

@@ -54,6 +54,7 @@ class Generator {
   void fill(lock::FinishOnce& request);
   void fill(lock::ChangePool& request);
   void fill(lock::RemoveJob& request);
+  void fill(lock::GetHealth& query);
   void fill(lock::ReportRun& request);
   void fill(lock::PauseJob& request);
   void fill(lock::GetStatus& request);

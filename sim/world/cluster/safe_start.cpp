@@ -8,11 +8,6 @@
 
 namespace sim {
 
-namespace {
-// This is the wall-clock time since 2020 for --clock-tokens.
-constexpr std::chrono::days kRunBegins{2'000};
-}  // namespace
-
 void SafeStart::add_machines() {
   for (const auto& server : servers_) {
     auto& random = run_.streams.stream("startup " + std::to_string(server->place() + 1));
@@ -38,7 +33,8 @@ startup::Settings SafeStart::settings_of(Place place) const {
   startup::Settings settings{kClusterName, {}, network_.address_of(place), kClusterName};
   for (const auto& server : servers_) settings.members.push_back(network_.address_of(server->place()));
   if (run_.scenario.clock_tokens) {
-    const auto epoch = node::epoch_at({}, kRunBegins + servers_.at(place).clock().wall());
+    const auto epoch =
+        node::epoch_at({}, servers_.at(place).clock().wall_time() - node::kEpochOrigin.time_since_epoch());
     if (epoch) settings.epoch = epoch->value;
   }
   if (placed_.contains(place)) settings.reset_command = "reset";

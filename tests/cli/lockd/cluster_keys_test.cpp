@@ -92,6 +92,24 @@ TEST_F(ClusterKeys, ARevokedClientIsRefusedAndCanGetANewKey) {
   EXPECT_THAT(exits(125, "lockctl cluster revoke nobody"), HasSubstr("no server or client"));
 }
 
+TEST_F(ClusterKeys, ARevocationEndsTheAccessKeysOfThatAccount) {
+  start_with_client();
+  exits(0, "lockctl access key ci >ci.secret; lockctl access key other >other.secret");
+  EXPECT_TRUE(works("--access-key-file ci.secret"));
+  EXPECT_THAT(exits(0, "lockctl cluster revoke ci"), HasSubstr("revoked 1 access key"));
+  EXPECT_FALSE(works("--access-key-file ci.secret"));
+  EXPECT_TRUE(works("--access-key-file other.secret"));
+}
+
+TEST_F(ClusterKeys, ACommandGetsTheAccountOfABundleButNotItsKey) {
+  start_with_client();
+  for (const std::string call : {"lockctl --config ci.bundle", "lockctl --config /dev/stdin"}) {
+    const auto said = exits(0, "cat ci.bundle | " + call + " run job -- sh -c 'env; cd /; lockctl access'");
+    EXPECT_THAT(said, testing::AllOf(HasSubstr("you are ci"), testing::Not(HasSubstr("PRIVATE KEY"))))
+        << call;
+  }
+}
+
 TEST_F(ClusterKeys, AReplacedOrRemovedCertificateIsRevoked) {
   exits(0, init(2) + "; lockctl cluster client ci");
   const std::pair<std::string, std::string> changes[] = {
@@ -115,7 +133,10 @@ TEST_F(ClusterKeys, AListThatLacksAServerRevokesNothingWithoutForce) {
 
 TEST_F(ClusterKeys, ARevocationNamesTheRulesOfAClient) {
   exits(0, init(1) + "; lockctl cluster client ci");
-  EXPECT_THAT(exits(0, "lockctl cluster revoke ci"), HasSubstr("lockctl access disallow ci --all"));
+  EXPECT_THAT(exits(124, "lockctl --timeout 100ms cluster revoke ci"),
+              HasSubstr("lockctl access disallow ci --all"));
+  EXPECT_FALSE(is_revoked("ci.crt"));
+  EXPECT_THAT(exits(0, "lockctl cluster revoke --offline ci"), HasSubstr("lockctl access disallow ci --all"));
   EXPECT_THAT(exits(0, "lockctl cluster revoke " + host(1)), testing::Not(HasSubstr("disallow")));
 }
 

@@ -122,6 +122,7 @@ TEST(ConfigFile, LeavesANameThatLooksLikeANumberAsItIsWritten) {
 TEST(ConfigFile, IsRefusedWithTheLineWhatIsWrongAndWhatWouldBeRight) {
   expect_wrong("data = \"d\"\n\nlisen = \"127.0.0.1:7101\"\n", "3",
                "unknown setting 'lisen'; did you mean listen?");
+  expect_wrong("data = \"d\"\nmembres = []\n", "2", "unknown setting 'membres'");
   expect_wrong("data = \"d\"\nlisten = \"127.0.0.1\"\n", "2",
                "listen: '127.0.0.1' has no port; use HOST:PORT");
   expect_wrong("data = d\nlisten = 127.0.0.1\n", "2", "has no port");

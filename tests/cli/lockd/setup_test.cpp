@@ -175,6 +175,15 @@ TEST_F(ClusterSetup, GivesEveryServerTheNamesAndSettings) {
               HasSubstr("of this machine"));
 }
 
+TEST_F(ClusterSetup, DropsNoNameOfTheCertificateWithoutForce) {
+  exits(0, init(1) + " --san locks.example; " + setup(1, 1) + "; mkdir new; cp ca.crt new");
+  const auto in_new = "cd new; " + setup(1, 1);
+  exits(0, "cd new; lockctl cluster rotate start; " + init(1) + " --no-install; " + setup(1, 1));
+  exits(0, "cd new; lockctl cluster rotate switch");
+  EXPECT_THAT(exits(78, in_new), HasSubstr("--san locks.example"));
+  exits(0, "cd new; " + init(1) + " --no-install --san locks.example; " + setup(1, 1));
+}
+
 TEST_F(ClusterSetup, NothingAcceptsTheCertificateOfAnotherHost) {
   exits(0, "lockctl cluster init production 192.0.2.1 " + address(1));
   EXPECT_THAT(exits(78, "lockd setup 192.0.2.1.bundle --config other/lockd.toml --data other/data"),

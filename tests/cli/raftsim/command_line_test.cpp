@@ -232,17 +232,18 @@ TEST_F(CommandLine, NoFailureLeavesAnEarlierResult) {
       {"report missing -o o" + summaries, pages + "o/m o/summary.md"},
       {"check h --model bank --report o --junit o/j", pages + "o/summary.md"},
       {"check h --permits 0 --report o --junit o/j", pages}};
+  shell("raftsim run failing.json --report o" + summaries + "; mv o earlier; test -s earlier/failure-1.json");
   for (const auto& [arguments, files] : failures) {
-    shell("mkdir -p o; for f in " + files + "; do echo '## raftsim: earlier' >$f; done");
+    shell("rm -rf o; cp -r earlier o; for f in " + files + "; do echo earlier >>$f; done");
     shell("raftsim " + arguments, 64);
-    EXPECT_EQ(shell("grep -ls earlier " + files + " || true"), "") << arguments;
+    EXPECT_EQ(shell("grep -lsx earlier " + files + " || true"), "") << arguments;
   }
   EXPECT_THAT(shell("raftsim check h --model bank --report o; cat o/index.html"),
               HasSubstr("<p>--model: unknown"));
 }
 
 TEST_F(CommandLine, AFailureKeepsTheInputs) {
-  shell("raftsim run passing.json --report r && cp passing.json r/failure-1.json");
+  shell("raftsim run failing.json --report r; test -s r/failure-1.json");
   const std::string inputs = "cat passing.json r/results.jsonl r/failure-1.json";
   const auto before = shell(inputs);
   for (const auto* arguments :
@@ -255,16 +256,51 @@ TEST_F(CommandLine, AFailureKeepsTheInputs) {
   EXPECT_EQ(shell(inputs), before);
   for (const auto* arguments : {"r missing -o r", "r --unknown -o r", "-o r", "-o r missing"})
     shell(std::string("raftsim report ") + arguments, 64);
-  shell(
-      "raftsim report r -o r && cp passing.json r/failure-1.json && raftsim run r/failure-1.json --report r");
+  shell("cp r/failure-1.json saved; raftsim report r -o r; cp saved r/failure-1.json");
+  shell("raftsim run r/failure-1.json --report r", 1);
+}
+
+TEST_F(CommandLine, AnOutputReplacesOnlyAnEarlierOneOfItsKind) {
+  shell("raftsim replay passing.json --seed 1 --history history");
+  const std::pair<std::string, std::string> outputs[] = {
+      {"run passing.json --junit o/x", "o/x"},
+      {"run passing.json --markdown o/x", "o/x"},
+      {"run passing.json --trace o/x", "o/x"},
+      {"run passing.json --report o", "o/index.html"},
+      {"run passing.json --report o", "o/summary.md"},
+      {"run passing.json --report o", "o/results.jsonl"},
+      {"run passing.json --report o", "o/failure-2.json"},
+      {"replay passing.json --seed 1 --trace o/x", "o/x"},
+      {"replay passing.json --seed 1 --history o/x", "o/x"},
+      {"check history --write o/x", "o/x"},
+      {"check history --junit o/x", "o/x"},
+      {"check history --report o", "o/index.html"},
+      {"shrink failing.json --seed 1 --budget 1ms -o o/x", "o/x"}};
+  for (const auto& [arguments, file] : outputs) {
+    shell("rm -rf o; mkdir o; raftsim " + arguments + " && raftsim " + arguments);
+    EXPECT_THAT(shell("cp failing.json " + file + "; raftsim " + arguments, 64),
+                HasSubstr(file + " already exists"));
+    shell("cmp failing.json " + file);
+  }
+}
+
+TEST_F(CommandLine, AnInvalidFileHidesNoOtherScenario) {
+  write("broken.json", "{");
+  EXPECT_THAT(shell("mkdir d; cp broken.json passing.json d; raftsim run d --report o --junit j", 64),
+              HasSubstr("1 of 1 seeds passed"));
+  EXPECT_THAT(shell("cat j"), testing::AllOf(HasSubstr(R"(tests="2" failures="0" errors="1")"),
+                                             HasSubstr("invalid file: d/broken.json:1:")));
+  EXPECT_THAT(shell("cat o/summary.md"), StartsWith("## raftsim: inconclusive"));
+  shell("raftsim report o", 2);
 }
 
 // Opening the pipe waits until raftsim reads its input.
 TEST_F(CommandLine, AKilledCommandLeavesFilesThatSaySo) {
   for (const std::string verb : {"run", "check"}) {
-    const auto files =
-        shell("rm -f p; mkfifo p; mkdir -p o; echo '## raftsim: earlier' | tee o/j >o/index.html; raftsim " +
-              verb + " p --report o --junit o/j & exec 3>p; kill -KILL $!; wait; cat o/j o/index.html");
+    const auto files = shell(
+        "rm -f p; mkfifo p; raftsim run passing.json --report o --junit o/j; "
+        "echo earlier | tee -a o/j >>o/index.html; raftsim " +
+        verb + " p --report o --junit o/j & exec 3>p; kill -KILL $!; wait; cat o/j o/index.html");
     EXPECT_THAT(files, Not(HasSubstr("earlier"))) << verb;
     EXPECT_THAT(files,
                 testing::AllOf(HasSubstr(R"(<error type="unfinished")"), HasSubstr("raftsim: no result")))

@@ -130,7 +130,7 @@ TEST(ClientSession, AnUnansweredRenewalIsSentAgainOnTheNextLinkAtOnce) {
   s.pass(5s);
   const auto first = s.newest<lock::KeepAlive>()->call;
   s.pass(config().reply_timeout);
-  EXPECT_EQ(s.last.closes.size(), 1u);
+  EXPECT_EQ(s.connects, 2u);
   s.connected();
   EXPECT_GT(s.newest<lock::KeepAlive>()->call, first);
 }
@@ -146,7 +146,7 @@ TEST(ClientSession, IsRenewedAgainWhileARenewalIsUnanswered) {
   // This reply shows that the connection works.
   s.reply(s.newest_operation<lock::Acquire>(), granted(1));
   s.pass(2s);
-  EXPECT_TRUE(s.last.closes.empty());
+  EXPECT_EQ(s.connects, 1u);
   EXPECT_GT(s.newest<lock::KeepAlive>()->call, first);
 }
 
@@ -156,10 +156,10 @@ TEST(ClientSession, TestsItsLinkAlsoWhileItWaitsInAQueue) {
   s.reply(s.newest_operation<lock::Acquire>(), lock::Queued{"other", lock::Millis(5), 0});
   ASSERT_EQ(s.last.progress.size(), 1u);
   s.pass(4s);
-  EXPECT_TRUE(s.last.closes.empty()) << "no answer is due";
+  EXPECT_EQ(s.connects, 1u) << "no answer is due";
   s.pass(1s);
   s.pass(config().reply_timeout);
-  EXPECT_EQ(s.last.closes.size(), 1u) << "the renewal was not answered";
+  EXPECT_EQ(s.connects, 2u) << "the renewal was not answered";
 }
 
 TEST(ClientSession, ReconnectsForItsOwnSake) {

@@ -151,7 +151,7 @@ TEST_F(Acquisitions, ARequestInAnExpiredSessionIsRepeated) {
   EXPECT_FALSE(acquired);
   loop.pass(20s);
   driver.reply<lock::Acquire>(lock::SessionExpired{});
-  EXPECT_EQ(acquired.value().verdict, Verdict::timed_out);
+  EXPECT_EQ(acquired.value().verdict, Verdict::session_lost) << "no server has said that the lock is busy";
 }
 
 }  // namespace

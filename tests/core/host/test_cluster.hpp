@@ -34,6 +34,7 @@ struct TestServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
     for (const auto& write : some) writes.push_back(write.id);
   }
   void noted(base::GroupId, const node::Note& note) override { notes.push_back(note); }
+  std::int64_t wall_time_us() const override { return wall ? (*wall + now().since_origin) / 1us : 0; }
 
   void run() {
     wants_run = false;
@@ -45,6 +46,7 @@ struct TestServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
   NodeId id;
   base::Level newest_level;
   std::vector<node::Note> notes;
+  std::optional<base::Duration> wall;  // the wall time at the start of the test
   bool wants_run = false;
   Instant wake_at;
   std::vector<raft::WriteId> writes;

@@ -1,6 +1,7 @@
 #include "core/schedule/schedule.hpp"
 
 #include <gtest/gtest.h>
+#include <set>
 
 #include "core/schedule/named_period.hpp"
 #include "core/schedule/periods.hpp"
@@ -41,6 +42,28 @@ TEST(Schedule, FiresOnceADayWhateverTheHour) {
                                      kNewYear + 365 * kDay - kHour);
     EXPECT_EQ(edges.size(), 365u) << hour;
   }
+}
+
+TEST(Schedule, OfSeveralLinesFiresAtTheTimesOfEach) {
+  const std::vector<std::string> lines{"30 2 * * *", "*/20 2 * * 0", "15 9,17 * * 1-5", "@monthly"};
+  std::set<WallSeconds> expected;
+  for (const auto& line : lines) {
+    for (const auto edge : edges_between(schedule(line), kNewYear, kBack + kDay)) expected.insert(edge);
+  }
+  const auto all = schedule(lines[0] + "; " + lines[1] + ";" + lines[2] + "; " + lines[3]);
+  EXPECT_EQ(edges_between(all, kNewYear, kBack + kDay), std::vector(expected.begin(), expected.end()));
+  EXPECT_EQ(schedule("15 2 * * *; 45 2 * * *").calls_at(kForward), 2);
+}
+
+TEST(Schedule, OfSeveralLinesIsTheSameInAnyOrderAndSpelling) {
+  const auto one = schedule("0 9 * * 1-5; 0 12 * * sat");
+  const FindZone zones = [](const std::string&) { return base::Result<Zone>(berlin()); };
+  const auto period = one.period_at(kNewYear);
+  EXPECT_EQ(Schedule::from_text(one.text(), zones)->text(), one.text());
+  EXPECT_TRUE(schedule("00 12 * * 6; 0 09 * * mon-fri").explains(period, zones));
+  EXPECT_FALSE(schedule("0 9 * * 1-5").explains(period, zones));
+  for (const char* wrong : {"1h; day", "day;", "day;day;day;day;day;day;day;day;day;day;day;day;day"})
+    EXPECT_FALSE(Schedule::parse(wrong, berlin()).ok()) << wrong;
 }
 
 TEST(Schedule, FiresAtTheEndOfAGapAndOnceInAnOverlap) {

@@ -31,6 +31,13 @@ TEST(JobHealth, CountsLatenessFromThePeriodForAJobThatStartsWithIt) {
   EXPECT_EQ(health_of(job, at(4, 6min)).late, 6min);
 }
 
+TEST(JobHealth, IsNotPostponedByTheRunOfAFastClock) {
+  Job job = job_with_starts({1s, 1s});
+  job.period = {at(400), at(401), 0, job.period.schedule};
+  job.periods = {0, {{at(2), at(3), 0, 1, PeriodState::done}, {at(400), at(401), 0, 1, PeriodState::done}}};
+  EXPECT_EQ(health_of(job, at(3, 1h)).late, 1h);
+}
+
 TEST(JobHealth, CountsLatenessFromTheUsualTimeOfTheRuns) {
   const Job job = job_with_starts({3h, 3h, 20h, 3h});
   EXPECT_EQ(health_of(job, at(5, 3h + 5min)).late, std::nullopt);

@@ -154,6 +154,7 @@ class Filler {
   void fill(lock::RemoveGroups&) {}
   void fill(lock::ContinueMove& v) { (*this)(v.move, v.failure); }
   void fill(lock::CountQuotas&) {}
+  void fill(lock::SetWallClock& v) { (*this)(v.offset, v.epoch); }
   void fill(lock::RaiseAuditFloor& v) { fill(v.floor); }
   void fill(lock::SetUsageElsewhere& v) { fill(v.usage); }
   void fill(lock::EndGracePeriod& v) { fill(v.by); }
@@ -209,7 +210,7 @@ class Filler {
   void fill(lock::WaitStatus& v) { (*this)(v.name, v.after); }
   void fill(lock::List& v) { (*this)(v.prefix, v.after); }
   void fill(lock::CheckHold& v) { (*this)(v.name, v.token); }
-  void fill(lock::GetHealth&) {}
+  void fill(lock::GetHealth& v) { (*this)(v.probes_links, v.padding); }
   void fill(lock::GetAudit& v) { (*this)(v.name, v.before, v.after, v.positions); }
   void fill(lock::GetPolicy&) {}
   void fill(lock::GetGroups&) {}

@@ -47,7 +47,7 @@ TEST(HistoryFile, RefusesWhatItDoesNotKnow) {
             0u);
   EXPECT_EQ(
       error_of(R"({"client":1,"key":"k","op":"release","args":{"token":1,"tokn":2},"start":0,"end":null})"),
-      "h.json:1: unknown key \"args.tokn\"; valid keys: token");
+      "h.json:1: unknown key \"args.tokn\"; valid keys: stopped, token");
   EXPECT_EQ(error_of(R"({"client":1,"key":"k","op":"status_get","start":0,"end":null,"note":1})")
                 .rfind("h.json:1: unknown key \"note\"", 0),
             0u);

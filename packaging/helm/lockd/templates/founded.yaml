@@ -1,8 +1,14 @@
-{{- /* Records outside the volumes that the cluster exists. Helm creates the ConfigMap after the Job. */ -}}
+{{- /*
+Records outside the volumes that the cluster exists. Helm creates the ConfigMap after the Job. The output of
+`helm template` is applied at once, so it has the ConfigMap only if the user says so. Only a Kubernetes API
+reports kinds among the capabilities.
+*/ -}}
 {{- $name := include "lockd.name" . }}
 {{- $labels := include "lockd.labels" (list . "founded") }}
 {{- $secret := include "lockd.secret" (list . "server") }}
-{{- if not (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-founded")) }}
+{{- $isRecorded := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-founded") }}
+{{- $awaits := and (not .Values.founded) (.Capabilities.APIVersions.Has "batch/v1/Job") }}
+{{- if and $awaits (not $isRecorded) }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -32,6 +38,8 @@ spec:
         - name: tls
           secret: {secretName: {{ quote $secret }}, items: [{key: ca.crt, path: ca.crt}], defaultMode: 288}  # 0440
       {{- end }}
+{{- end }}
+{{- if and (or $awaits .Values.founded) (not $isRecorded) }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -4,22 +4,32 @@
 #include <filesystem>
 
 #include "cli/lockd/founded_file.hpp"
+#include "core/state/snapshot/message_codec.hpp"
 #include "core/store/folder.hpp"
 #include "core/store/stored.hpp"
+#include "core/wire/codec.hpp"
 
 namespace lockd {
 namespace {
+
+// Every leader sets the wall clock, also if no client has ever called.
+bool is_routine(const raft::Payload& payload) {
+  if (const auto* members = base::get_if<raft::Configuration>(&payload))
+    return members->last_id == base::NodeId(1);
+  const auto* entry = base::get_if<raft::Command>(&payload);
+  if (entry == nullptr) return true;
+  const auto commands = wire::decode_commands(lock::kMessageCodec, entry->bytes.view());
+  return commands.ok() && std::ranges::all_of(commands.value(), [](const lock::Command& command) {
+           return base::holds_alternative<lock::SetWallClock>(command);
+         });
+}
 
 // The only snapshot of an unused log is the one that --clock-tokens begins it with.
 bool is_unused(const store::Logs& logs) {
   if (logs.size() != 1) return false;
   const auto& log = logs.begin()->second;
   return log.snapshot.at.index <= raft::Index(1) && log.snapshot.configuration.last_id == base::NodeId(1) &&
-         std::ranges::all_of(log.entries, [](const raft::Entry& entry) {
-           const auto* members = base::get_if<raft::Configuration>(&entry.payload);
-           return members ? members->last_id == base::NodeId(1)
-                          : base::holds_alternative<raft::Noop>(entry.payload);
-         });
+         std::ranges::all_of(log.entries, is_routine, &raft::Entry::payload);
 }
 
 }  // namespace

@@ -19,8 +19,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// 2020-01-01, UTC.
-
 // No lease limit can be raised above this.
 lock::Millis longest_lease_ever() {
   return lock::widest_limits({}).ttl_max;

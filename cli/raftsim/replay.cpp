@@ -63,7 +63,8 @@ int replay(const ReplayAsked& asked) {
   for (const auto& line : sim::switches_not_applied(scenario.value()))
     print_out("switch not applied: %s\n", line.c_str());
   for (const auto& name : sim::switches_of(scenario.value(), seed)) print_out("switch: %s\n", name.c_str());
-  for (const auto& [path, kind] : {std::pair(asked.trace, kTraceOutput), {asked.history, cli::kHistoryOutput}}) {
+  for (const auto& [path, kind] :
+       {std::pair(asked.trace, kTraceOutput), {asked.history, cli::kHistoryOutput}}) {
     if (const auto free = cli::check_replaceable(path, kind); !free) return complain(free.error()), kUsage;
   }
   std::optional<OutputFile> trace, history;

@@ -200,7 +200,7 @@ void add_invalid_files(const Gathering& how, const RunAsked& asked, Plan& plan) 
     results.scenario.name = results.scenario.file = file;
     results.scenario.seeds.clear();
     results.summary.inconclusive.push_back("invalid file: " + message);
-    if (how.file) how.file->scenario(results.scenario);
+    if (how.file) how.file->invalid(results.scenario, results.summary.inconclusive.back());
     asked.json ? print_json(results) : print_text(results, /*coverage=*/false);
   }
 }

@@ -129,7 +129,9 @@ JobHealth health_of(const Job& job, std::int64_t now) {
   const auto retried = retried_period(job, now);
   std::erase(health.failed_periods, retried);
   health.is_retrying = retried.has_value();
-  health.has_failed = has_last_period_failed(job, retried) || !health.failed_periods.empty();
+  health.refuses_callers = !job.former.empty() && now < std::min(job.refused_until, job.in_use_until);
+  health.has_failed =
+      has_last_period_failed(job, retried) || !health.failed_periods.empty() || health.refuses_callers;
   health.is_paused = job.is_paused(now);
   if (const JobRun* run = job.running()) {
     health.is_overlong = is_overlong(job, *run);

@@ -12,7 +12,9 @@ struct JobHealth {
   std::int64_t due = 0;             // the beginning of the next period that must run
   std::optional<Millis> late = {};  // how long that run is overdue
   bool is_overlong = false;         // The active run seems to hang.
-  bool has_failed = false;          // The last run has failed or was lost, or `failed_periods` has one.
+  // The last run has failed or was lost, `failed_periods` has a period, or the job `refuses_callers`.
+  bool has_failed = false;
+  bool refuses_callers = false;  // A machine still calls with a former schedule.
   bool is_paused = false;
   bool is_retrying = false;  // A failed attempt does not count, because a retry follows after its delay.
   // The beginnings of the periods that were run after their end and have failed, and that no period which

@@ -35,6 +35,12 @@ inline bool have_other_zones(std::string_view schedule, std::string_view other) 
 inline constexpr std::string_view kNewerScheduleOption = "the newer schedule";
 inline constexpr std::size_t kFormerSchedulesMax = 4;
 
+// Returns whether this is the refusal `once_option_differs` for that option. It then has its four arguments.
+inline bool is_refused_for(std::string_view option, const Refused* refused) {
+  return refused != nullptr && refused->code == Code::once_option_differs && refused->arguments.size() == 4 &&
+         refused->arguments[1] == option;
+}
+
 // With Once::period, these are the candidates among which the state machine chooses the period to run: the
 // oldest one without a result. If all have one, the reply is the result of Once::period.
 struct PeriodClaim {
@@ -204,9 +210,10 @@ struct Job {
   std::optional<std::int64_t> overdue = {};
   std::vector<Period> former = {};  // the last period of each schedule that was replaced, oldest first
   std::int64_t in_use_until = 0;    // By then the schedule has missed a period, unless it is called again.
+  std::int64_t refused_until = 0;   // The same for the former schedule that was last refused.
   bool operator==(const Job&) const = default;
   FIELDS(period, runs, result, last_success, IGNORABLE_SINCE(4, periods, clock, options, pause, resumes),
-         IGNORABLE_SINCE(5, overdue), IGNORABLE_SINCE(7, former, in_use_until));
+         IGNORABLE_SINCE(5, overdue), IGNORABLE_SINCE(7, former, in_use_until, refused_until));
 
   // Returns the active run, or null.
   const JobRun* running() const {

@@ -358,7 +358,7 @@ struct Renew {
   Millis ttl;
   // Confirms this entry if it is provisional. The reply is NotHeld if the hold no longer has it.
   std::optional<DetachedEntry> entry = {};
-  std::string kept_for = {};  // The script has ended, and the hold is renewed for these processes.
+  std::string kept_for = {};  // The script is done with the hold, which is renewed for these processes.
   // The hold was broken, and its work has not ended. This extends its block, and never a hold.
   bool is_stopping = false;
   // `entry` has been released, and lasts only for its remaining work. It loses its owner, and gets this

@@ -118,7 +118,8 @@ void Client::connected(Turn& turn, const Connected& connected) {
 
 void Client::disconnected(Turn& turn, LinkId link) {
   if (routes_.direct().has(link)) return lose_direct(turn, link);
-  if (link_.is_aside(link)) return link_.close_aside(turn.effects);
+  // The link is closed already.
+  if (Effects unneeded; link_.is_aside(link)) return link_.close_aside(unneeded);
   if (!link_.is(link)) return;
   link_.lost(turn.now);
   link_lost(turn);
@@ -242,7 +243,8 @@ void Client::leave_silent_link(Turn& turn) {
 void Client::received_aside(Turn& turn, const Received& late) {
   if (!inflight_aside_.contains(late.call)) return;
   if (base::holds_alternative<lock::NotLeader>(late.reply) ||
-      base::holds_alternative<lock::LeadershipLost>(late.reply) || base::holds_alternative<lock::Busy>(late.reply))
+      base::holds_alternative<lock::LeadershipLost>(late.reply) ||
+      base::holds_alternative<lock::Busy>(late.reply))
     return link_.close_aside(turn.effects);
   link_lost(turn);
   link_.take_back(turn.now, turn.effects);

@@ -92,7 +92,8 @@ void Link::set_aside(Instant now, Effects& effects) {
 }
 
 void Link::take_back(Instant now, Effects& effects) {
-  if (const auto* connecting = base::get_if<Connecting>(&state_)) effects.closes.push_back(Close{connecting->id});
+  if (const auto* connecting = base::get_if<Connecting>(&state_))
+    effects.closes.push_back(Close{connecting->id});
   if (up()) effects.closes.push_back(Close{id()});
   auto aside = std::exchange(aside_, std::nullopt).value();
   aside.up.heard = now;

@@ -26,8 +26,8 @@ struct Kinship {
   bool is_for_job = false;    // That process is no ancestor of the caller, as with `--while-pid $!`.
   bool is_outside = false;    // The caller is no part of the script for which the entry is renewed.
   bool is_abandoned = false;  // Its shells have all exited, and nothing renews it.
-  // A job or a container of the caller's script may have acquired it.
-  bool may_be_of_job = false;
+  // The nearest shell whose job or container may have acquired it.
+  std::size_t to_starter = kUnrelated;
 };
 
 // An entry of a hold, as one of its names lists it.

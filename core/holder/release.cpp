@@ -15,7 +15,7 @@ bool is_ambiguous(const Shell& shell, const lock::EntryList& list, const lock::L
   const auto own = shell.kinship_of(chosen.origin);
   if (!own.is_renewed || own.is_for_job || own.to_acquirer == Kinship::kUnrelated) return false;
   return std::any_of(std::ranges::find(list.entries, chosen) + 1, list.entries.end(), [&](const auto& later) {
-    return later.is_detached && shell.kinship_of(later.origin).may_be_of_job;
+    return later.is_detached && shell.kinship_of(later.origin).to_starter <= own.to_acquirer;
   });
 }
 
@@ -107,11 +107,11 @@ base::Task<ReleaseResult> release(Shell& shell, ReleaseOptions options) {
     if (list != nullptr) token = list->token;
     if (!token || !has_reply(listed)) co_return ReleaseResult{ReleaseKind::sent, listed, token};
     if (list == nullptr) co_return co_await release_unlisted(shell, name, token);
-    if (list->entries.empty())
-      co_return ReleaseResult{ReleaseKind::sent, lock::Reply(lock::NotHeld{}), token};
     const auto choice = choose_entry(shell, *list);
     if (const auto* code = base::get_if<lock::Code>(&choice)) {
       if (*code == lock::Code::release_of_attached) co_return co_await release_unlisted(shell, name, token);
+      if (list->entries.empty())
+        co_return ReleaseResult{ReleaseKind::sent, lock::Reply(lock::NotHeld{}), token};
       co_return ReleaseResult{ReleaseKind::sent, lock::Reply(lock::refusal(*code, name)), token};
     }
     const NamedEntry entry{name, token, base::get<lock::ListedEntry>(choice)};

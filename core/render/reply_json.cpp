@@ -97,7 +97,8 @@ json json_of(const lock::Job& job) {
                                   {"resumes", Show::never},
                                   {"overdue", Show::never},
                                   {"former", Show::never},
-                                  {"in_use_until", Show::never}});
+                                  {"in_use_until", Show::never},
+                                  {"refused_until", Show::never}});
   add_period(out, job.period);
   if (job.periods) {
     json& periods = out["periods"] = json::array();
@@ -116,6 +117,7 @@ void add_job_health(json& row, const lock::Job& job, std::int64_t now) {
   row["due_ms"] = health.due;
   row["late_ms"] = health.late ? json(health.late->count()) : json();
   if (!health.failed_periods.empty()) row["failed_periods_ms"] = health.failed_periods;
+  if (health.refuses_callers) row["refuses_former_schedule"] = true;
   row["pause"] = health.is_paused ? json_of_fields(*job.pause, {{"until", Show::always, "until_ms"},
                                                                 {"by", Show::unless_default, "account"}})
                                   : json();

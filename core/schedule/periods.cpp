@@ -78,11 +78,6 @@ bool lacks_period_state(const lock::Refused* refused) {
   return refused != nullptr && refused->code == lock::Code::job_not_listed;
 }
 
-bool is_refused_for(std::string_view option, const lock::Refused* refused) {
-  return refused != nullptr && refused->code == lock::Code::once_option_differs &&
-         refused->arguments.size() == 4 && refused->arguments[1] == option;
-}
-
 WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
                              const std::optional<lock::Period>& last, bool catch_up, bool last_ran_here) {
   auto current = schedule.period_at(now);

@@ -32,9 +32,6 @@ lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current
 // of wanted_periods() one by one, without a claim.
 bool lacks_period_state(const lock::Refused* refused);
 
-// Returns whether this is the refusal `once_option_differs` for that option. It then has its four arguments.
-bool is_refused_for(std::string_view option, const lock::Refused* refused);
-
 struct WantedPeriods {
   std::vector<lock::Period> periods;  // the missed ones, oldest first, followed by the current one
   bool ignores_last = false;          // The last period that has run is in the future.

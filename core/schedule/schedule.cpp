@@ -86,6 +86,8 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
     schedule.lines_.push_back(std::move(crontab).value());
   }
   std::ranges::sort(schedule.lines_, {}, &Crontab::text);
+  const auto repeated = std::ranges::unique(schedule.lines_, {}, &Crontab::text);
+  schedule.lines_.erase(repeated.begin(), repeated.end());
   return schedule.in_zone(schedule.zone_);
 }
 

@@ -69,7 +69,8 @@ void JobMetrics::add_job(const std::string& name, const lock::Job& job, lock::Mi
   const auto& result = job.result;
   const auto health = lock::health_of(job, now.count());
   gauge("lockd_job_failed", health.has_failed ? 1 : 0,
-        "1 if the last run or a period that was caught up has failed or has no result, otherwise 0");
+        "1 if the last run or a period that was caught up has failed or has no result, or the job refuses a "
+        "former schedule, otherwise 0");
   duration("lockd_job_late_nanoseconds", health.late.value_or(lock::Millis(0)),
            "How long the next run is overdue; 0 if the job is on time, running or paused");
   gauge("lockd_job_overlong", health.is_overlong ? 1 : 0, "1 if the active run seems to hang, otherwise 0");

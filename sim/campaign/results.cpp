@@ -123,6 +123,7 @@ std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>
   }
   results->load.cpu_ns += line.at("cpu_ns").get<std::uint64_t>();
   results->load.wall_ns = std::max(results->load.wall_ns, line.at("wall_ns").get<std::uint64_t>());
+  if (line.contains("invalid")) results->summary.inconclusive = {line.at("invalid").get<std::string>()};
   if (line.contains("not_deterministic"))
     results->not_deterministic = line.at("not_deterministic").get<std::string>();
   return std::nullopt;
@@ -150,7 +151,7 @@ std::vector<State> Results::add(const RunResult& outcome) {
 void Results::close(bool partly) {
   std::sort(summary.inconclusive.begin(), summary.inconclusive.end());
   // A scenario that runs for a budget of time lists no seeds, so none would be missed.
-  if (scenario.seeds.empty() && summary.seeds == 0)
+  if (scenario.seeds.empty() && summary.seeds == 0 && summary.inconclusive.empty())
     summary.inconclusive.emplace_back("no seed has run; increase --budget");
   if (partly) return;
   summary.close(scenario);
@@ -207,6 +208,11 @@ void ResultsFile::seed(const std::string& scenario, const RunResult& outcome,
   ordered_json line{{"of", scenario}};
   line.update(to_json(outcome, states));
   out_ << line_of(line) << std::flush;
+}
+
+void ResultsFile::invalid(const Scenario& stand_in, const std::string& reason) {
+  scenario(stand_in);
+  out_ << line_of({{"end", stand_in.name}, {"cpu_ns", 0}, {"wall_ns", 0}, {"invalid", reason}}) << std::flush;
 }
 
 void ResultsFile::end(const Results& results) {

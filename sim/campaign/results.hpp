@@ -62,6 +62,8 @@ class ResultsFile {
   explicit ResultsFile(std::ostream& out);
   void scenario(const Scenario& scenario);
   void seed(const std::string& scenario, const RunResult& outcome, const std::vector<State>& states);
+  // Writes all that is known of a scenario file that cannot be run.
+  void invalid(const Scenario& stand_in, const std::string& reason);
   void end(const Results& results);
 
  private:

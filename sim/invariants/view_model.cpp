@@ -131,7 +131,7 @@ class ViewModel {
   lock::Job job(lock::Job row) const {
     for (auto& run : row.runs) {
       if (run.state == "running" && machine_.holds().contains(run.token))
-        run.duration = age(machine_.holds().at(run.token).since);
+        run.duration = age(machine_.holds().at(run.token).since, machine_.holds().at(run.token).wall_since);
     }
     return row;
   }

@@ -106,11 +106,11 @@ describe("The action", {concurrency: 3, timeout: 840_000}, () => {
 
   it("keeps a broken lock blocked for the steps that follow a failure", async () => {
     const job = newJob();
-    const step = await succeeds(job.use({name: "failure-steps", ttl: "3s"}));
+    const step = await succeeds(job.use({name: "failure-steps", ttl: "9s"}));
     const work = await job.run();
     await server.lockctl("break", "failure-steps", `--token=${step.outputs().token}`, "--reason=test");
     await hasEnded(work);
-    await failsWithOneError(newJob().use({name: "failure-steps", wait: "6s"}), /not acquired/);
+    await failsWithOneError(newJob().use({name: "failure-steps", wait: "12s"}), /not acquired/);
     await fails(step.post(), /was lost during the job/);
     await server.assertFree("failure-steps");
   });
@@ -152,7 +152,9 @@ describe("The action", {concurrency: 3, timeout: 840_000}, () => {
     await hasEnded(earlier);
     await server.lockctl("break", "between", `--token=${step.outputs().token}`, "--reason=test");
     await earlier.done;
-    await until("the lease has ended", async () => (await server.status("between")).blocked_for_ms === null);
+    let blockedFor = Infinity;
+    await until("the monitor has extended the block", async () =>
+      blockedFor + 1000 < (blockedFor = (await server.status("between")).blocked_for_ms));
     await hasEnded(job.start("exec sleep 1000"));
     await fails(step.post(), /between was lost during the job/);
   });

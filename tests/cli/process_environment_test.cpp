@@ -166,7 +166,7 @@ TEST(ProcessEnvironment, WaitsIdlyForAnUninterruptibleProcess) {
                               "; echo FROZEN > " + (group / "freezer.state").string() + "; echo $! > " + file,
                           {"-k", "100ms", "--leftover-wait", "0"})},
       {}, world::folder());
-  EXPECT_TRUE(eventually([&] { return running.err().find("still holding") != std::string::npos; }))
+  EXPECT_TRUE(eventually([&] { return running.err().find("stays taken") != std::string::npos; }))
       << running.err();
   const auto guards = by_shell("children=$(pgrep -d, -P " + std::to_string(running.pid()) +
                                "); ps -o comm,cputimes -p $children --ppid $children | awk '$1 == "

@@ -71,18 +71,24 @@ def cut_off(form, count, processor):
     return codes.count(9), spent
 
 
+def in_own_cluster(form, count, processor):
+    lockctl("dev", "up", "--servers", "1", "--faults")
+    try:
+        return cut_off(form, count, processor)
+    finally:
+        lockctl("dev", "down")
+
+
 def measure(count, strangers):
     *others, processor = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, others or [processor])
-    lockctl("dev", "up", "--servers", "1", "--faults")
-    # These are children of an ancestor of every holder, so each search for orphans meets them.
+    # These are children of an ancestor of every holder.
     crowd = [subprocess.Popen(["sleep", "1800"], start_new_session=True) for _ in range(strangers)]
     try:
-        results = {form: cut_off(form, count, processor) for form in FORMS}
+        results = {form: in_own_cluster(form, count, processor) for form in FORMS}
     finally:
         for stranger in crowd:
             stranger.kill()
-        lockctl("dev", "down")
     for form, (late, spent) in results.items():
         print(f"{form:14} {late} of {count} late, {spent:.2f} s of CPU, {spent / max(results['run'][1], 0.01):.1f} times run")
     return 1 if any(late for late, _ in results.values()) else 0

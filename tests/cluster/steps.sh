@@ -26,6 +26,7 @@ cd "$directory"
 ip link set lo up
 export LOCKD_ENDPOINTS XDG_RUNTIME_DIR=$PWD/runtime HOME=$PWD LC_ALL=C.UTF-8
 LOCKD_ENDPOINTS=$(lockctl -q dev up --dir . --servers 1)
+PATH=$PWD/app:$PATH
 start_sshd
 mkdir -p /run/systemd/system runtime "$XDG_CONFIG_HOME/systemd/user" app
 cp "$(type -P lockctl)" app
@@ -44,7 +45,6 @@ eventually 20 systemctl --user is-active idle.target
 printf '#!/bin/sh\nexec flock "$1.busy" sh -c "touch $1.began; sleep ${2:-66}"\n' >app/work.sh
 printf '#!/bin/sh\nset -e\nlockctl acquire "$1"\n' >app/lock.sh
 chmod +x app/*.sh
-PATH=$PWD/app:$PATH
 ansible() { ansible-playbook -i here, -c local -e ansible_python_interpreter=/usr/bin/python3 "$@"; }
 recipe() { sed -n "/^# $1\$/,/^\`\`\`/p" "$root/docs/scripts.md" | sed '$d' | grep .; }
 

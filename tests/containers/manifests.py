@@ -55,7 +55,7 @@ WRONG = {
 }
 
 
-def render(release, *values):
+def render(release, *values, with_hooks=True):
     return attempt(
         "helm",
         "template",
@@ -63,6 +63,7 @@ def render(release, *values):
         CHART,
         "--namespace=manifests",
         "--set=image.repository=lockd",
+        *(["--api-versions=batch/v1/Job"] if with_hooks else []),
         *(f"--set={value}" for value in values),
     )
 
@@ -84,8 +85,10 @@ def validate(documents):
 def check_template():
     """`kubectl apply` creates hooks at once, before any server has founded the cluster."""
     marker = "file: /etc/lockd/state/founded"
-    assert marker not in output_of(render("lockd", "tls.insecure=true"))
-    assert marker in output_of(render("lockd", "tls.insecure=true", "founded=true"))
+    assert marker not in output_of(render("lockd", "tls.insecure=true", with_hooks=False))
+    founded = output_of(render("lockd", "tls.insecure=true", "founded=true", with_hooks=False))
+    assert marker in founded
+    assert "helm.sh/hook" not in founded
     passed("the output of helm template records a cluster only if it is said to exist")
 
 

@@ -13,14 +13,13 @@ namespace {
 constexpr const char* kProgramSummary =
     "lockctl: run commands under distributed locks, use keys, and manage a lockd cluster\n"
     "\n"
-    "  lockctl acquire deploy || exit\n"
-    "  trap 'lockctl release deploy' EXIT\n"
+    "  lockctl acquire --while-pid $$ deploy || exit   # in one script: until its work ends\n"
     "  ./deploy.sh\n"
     "\n"
     "  To lock                      Use\n"
     "  one command                  lockctl run NAME -- COMMAND\n"
     "  a script that uses flock     lockctl flock FILE COMMAND, or lockctl flock FD\n"
-    "  across jobs or reboots       lockctl acquire --owner ID NAME\n"
+    "  across steps or machines     lockctl acquire --owner ID NAME, and lockctl release --owner ID NAME\n"
     "  a job, once per period       lockctl once --every SCHEDULE NAME -- COMMAND\n"
     "  a daemon with standbys       lockctl elect NAME -- COMMAND";
 

@@ -1,9 +1,9 @@
 #include "cli/lockctl/cluster/endless_hold.hpp"
 
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/suggested_command.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/calls.hpp"
 #include "net/client/client_driver.hpp"
 
@@ -45,7 +45,7 @@ std::string advice_on_endless_hold(const Global& global, const std::string& full
           : "`" + suggested_command(global, "status", full_name, {}) + "` shows how to free it";
   return "the hold of " + global.short_name(full_name) + " has no expiry and is " +
          format_rounded(holder.held_for) + " old; " + (acquirer.empty() ? "" : acquirer + "; ") +
-         "if its work has ended, " + remedy + "; " + kHowToPrevent;
+         "if its work has ended, " + remedy + (holder.owner.empty() ? std::string("; ") + kHowToPrevent : "");
 }
 
 }  // namespace lockctl

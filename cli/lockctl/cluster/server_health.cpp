@@ -78,6 +78,11 @@ std::vector<std::string> describe_lossy_links(const std::vector<ServerHealth>& s
     if (health && health->members.size() > 1 && processes.insert(health->process).second)
       endpoints.push_back(endpoint);
   }
+  // A probe of a server that is down or hangs would take its whole time.
+  const auto has_silent_peer = [&](const ServerHealth& server) {
+    return server.health && server.health->members.size() > endpoints.size();
+  };
+  if (std::ranges::any_of(servers, has_silent_peer)) return {};
   for (const auto& server : ask_each(endpoints, kProbeWithin, {.probes_links = true})) {
     if (!server.health || server.health->lossy_links.empty()) continue;
     lines.push_back(server.endpoint + ": small messages reach " + cli::join(server.health->lossy_links, ", ") +

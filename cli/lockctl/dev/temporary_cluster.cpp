@@ -13,9 +13,9 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/dev/server.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/work/process_names.hpp"
 
 namespace lockctl {
 namespace {

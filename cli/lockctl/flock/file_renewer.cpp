@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/held_work/file_holders.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
-#include "cli/lockctl/work/file_holders.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/random.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"

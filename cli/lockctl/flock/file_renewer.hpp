@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockctl/held_work/file_lock.hpp"
 #include "cli/lockctl/process/abstract_sockets.hpp"
-#include "cli/lockctl/work/file_lock.hpp"
 #include "core/holder/confirmation.hpp"
 
 namespace lockctl {

@@ -46,10 +46,10 @@ std::string pause_line(const lock::JobPause& pause) {
 }
 
 std::string last_start_text(const lock::NameView& view, std::int64_t now) {
-  if (view.record && view.record->once && view.record->once->begun)
-    return "last run began " + format_rounded(*view.record->once->begun) + " ago; ";
-  if (!view.job || view.job->runs.empty()) return "";
-  return "last run began " + relative_time_text(std::min(view.job->runs.back().started, now), now) + "; ";
+  if (view.job && !view.job->runs.empty())
+    return "last run began " + relative_time_text(std::min(view.job->runs.back().started, now), now) + "; ";
+  if (!view.record || !view.record->once || !view.record->once->begun) return "";
+  return "last run began " + format_rounded(*view.record->once->begun) + " ago; ";
 }
 
 }  // namespace
@@ -119,6 +119,8 @@ std::string job_lines(const lock::NameView& view, std::int64_t now) {
   std::string out = "schedule  " + cli::printable(period->schedule) +
                     (grace ? "; grace " + length_text(*grace) : "") + "\n          " +
                     last_start_text(view, now) + next_run_text(health, now) + "\n";
+  if (health.refuses_callers)
+    out += "          it has refused a machine that called with a former schedule\n";
   if (health.is_paused) out += pause_line(*view.job->pause);
   if (!view.job || !view.job->result) return out;
   const auto& result = *view.job->result;

@@ -50,7 +50,7 @@ std::string holder_text(const lock::Holder& holder) {
     out += "          together with " + with + "\n";
   }
   if (!holder.kept_for.empty())
-    out += "          its script has ended; kept for the processes " + printable(holder.kept_for) + "\n";
+    out += "          kept for processes that its script has left: " + printable(holder.kept_for) + "\n";
   if (holder.marked_entries > 0) {
     out += "          released out of order: " + std::to_string(holder.marked_entries) +
            (holder.marked_entries == 1 ? " entry waits" : " entries wait") +

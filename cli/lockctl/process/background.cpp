@@ -7,7 +7,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 
 namespace lockctl {
 

@@ -27,10 +27,11 @@ void print_end(bool quiet, const CommandEnd& end, const std::string& command, co
   if (end.exec_error != 0) report_exec_error(command, end.exec_error);
   if (!end.write_error.empty())
     print_error("cannot write the output of the command to standard output: " + end.write_error);
-  const auto& [count, worker] = end.exit.left_behind;
+  const auto& [left, worker] = end.exit.left_behind;
+  const auto count = left - std::min(left, end.exit.not_permitted);
   const auto terminated = "terminated " + processes(count) + " that the command left running" +
                           (end.lost ? "" : " before releasing " + lock);
-  if (!worker.empty() && !end.lost) {
+  if (count > 0 && !worker.empty() && !end.lost) {
     print_notice(/*quiet=*/false, terminated + "; " + worker + " may still have been working");
   } else if (count > 0) {
     print_notice(quiet, terminated);

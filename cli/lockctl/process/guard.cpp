@@ -15,12 +15,12 @@
 #include "cli/common/process.hpp"
 #include "cli/common/procfs.hpp"
 #include "cli/common/spawn.hpp"
+#include "cli/lockctl/held_work/command_tree.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/signal_witness.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
-#include "cli/lockctl/work/command_tree.hpp"
-#include "cli/lockctl/work/process_names.hpp"
 #include "core/base/overload.hpp"
 #include "net/os/clock.hpp"
 
@@ -185,7 +185,9 @@ class Loop {
     childless_ = childless_ || cli::procfs() < 0;
     if (childless_) return;
     exited_at_ = next_survey_ = net::now();
-    if (WIFSIGNALED(status)) schedule_.on_killed(exited_at_);
+    // A helper that a failed service has left must not keep the standbys waiting.
+    if (WIFSIGNALED(status) || (config_.leftovers.waits_for_daemons && status != 0))
+      schedule_.on_killed(exited_at_);
     const auto exit = exit_of({status});
     if (schedule_.on_exit(exited_at_) == holder::Action::linger)
       return send(Lingering{exit.code, exit.signal});
@@ -260,7 +262,10 @@ class Loop {
   pid_t pid_ = 0;
   holder::GuardSchedule schedule_{config_.plan.kill_after, config_.leftovers};
   SignalOrigins origins_;
-  CommandTree tree_{{.reaper = ::getpid(), .session = ::getsid(0), .mode = config_.kill_mode}};
+  CommandTree tree_{{.reaper = ::getpid(),
+                     .session = ::getsid(0),
+                     .mode = config_.kill_mode,
+                     .are_daemons_work = config_.leftovers.waits_for_daemons || config_.leftovers.wait}};
   bool childless_ = true;
   bool has_named_leftovers_ = false;
   std::optional<int> status_;

@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/lockctl/work/command_tree.hpp"
+#include "cli/lockctl/held_work/command_tree.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl::guard {

@@ -12,8 +12,8 @@
 #include <thread>
 #include <unistd.h>
 
+#include "cli/lockctl/held_work/process_names.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/work/process_names.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl::guard {
@@ -72,7 +72,7 @@ void replace_command_line() {
 // These programs signal all processes of a service or a command, and never choose them by name.
 bool signals_all_processes(pid_t sender) {
   const auto name = command_name_of(sender);
-  return name == "systemd" || name == kGuardName;
+  return name == "systemd" || name == kGuardName || name == kRenewerName || name == kRenewerWatchdogName;
 }
 
 }  // namespace

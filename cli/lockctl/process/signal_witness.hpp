@@ -11,8 +11,8 @@
 #include <sys/types.h>
 #include <vector>
 
+#include "cli/lockctl/held_work/command_tree.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
-#include "cli/lockctl/work/command_tree.hpp"
 
 namespace lockctl::guard {
 

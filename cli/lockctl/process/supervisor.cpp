@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/held_work/command_tree.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
-#include "cli/lockctl/work/command_tree.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
 #include "net/client/event_loop.hpp"

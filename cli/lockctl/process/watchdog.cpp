@@ -10,9 +10,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cli/lockctl/held_work/command_tree.hpp"
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
-#include "cli/lockctl/work/command_tree.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl::guard {

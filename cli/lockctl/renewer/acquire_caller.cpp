@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "cli/common/environment.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 #include "cli/lockctl/script/caller.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
-#include "cli/lockctl/work/script_work.hpp"
 #include "core/base/parse_integer.hpp"
 
 namespace lockctl {

@@ -5,9 +5,9 @@
 #include <string>
 #include <sys/types.h>
 
+#include "cli/lockctl/held_work/watched_script.hpp"
 #include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
-#include "cli/lockctl/work/watched_script.hpp"
 #include "core/base/result.hpp"
 #include "core/holder/verbs/options.hpp"
 

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "core/holder/calls.hpp"
 
 namespace lockctl {

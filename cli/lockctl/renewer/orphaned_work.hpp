@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/work/script_work.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 #include "core/base/lifeline.hpp"
 
 namespace lockctl {

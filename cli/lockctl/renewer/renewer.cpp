@@ -8,12 +8,12 @@
 #include <utility>
 
 #include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
 #include "cli/lockctl/script/hold_notes.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "net/os/local_listeners.hpp"
 #include "net/os/readiness.hpp"

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockctl/held_work/script_work.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
 #include "cli/lockctl/script/renewer_socket.hpp"
-#include "cli/lockctl/work/script_work.hpp"
 #include "core/holder/confirmation.hpp"
 
 namespace lockctl {

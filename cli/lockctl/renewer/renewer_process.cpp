@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "cli/common/write_all.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
-#include "cli/lockctl/work/process_names.hpp"
 
 namespace lockctl {
 

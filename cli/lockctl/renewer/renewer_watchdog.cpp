@@ -93,11 +93,12 @@ void RenewerWatchdog::run(const Config& config, Work& script, const ScriptStderr
     const auto deadline = shared_->deadline.load();
     const auto times = config.plan.at(deadline);
     if (is_terminated()) script.begin_stop();
-    script.scan();
+    const auto due = times.term_at + config.plan.kill_after / 4;
+    const auto now = net::now();
+    // A search is left to a renewer that is doing its job.
+    is_alone || (now >= due && !is_terminated()) ? script.scan() : script.track();
     if (script.is_over()) return;
     const auto pause = script.next_pause();
-    const auto now = net::now();
-    const auto due = times.term_at + config.plan.kill_after / 4;
     if (!is_alone && now < due) {
       is_alone = await_renewer_exit(std::min(pause, due - now));
       continue;
@@ -123,7 +124,11 @@ void RenewerWatchdog::stop_script(Work& script, base::Instant kill_at) {
   const bool sends_terms = claim_termination();
   script.begin_stop();
   do {
-    sends_terms ? script.terminate() : script.scan();
+    if (sends_terms) {
+      script.terminate();
+    } else {
+      await_renewer_exit({}) ? script.scan() : script.track();
+    }
     if (script.is_over() || shared_->is_dismissed) return;
     std::this_thread::sleep_for(std::min(script.next_pause(), kill_at - net::now()));
   } while (net::now() < kill_at);
@@ -134,7 +139,7 @@ void kill_and_wait(Work& work) {
   for (const auto until = net::now() + Work::kStuckAfter; net::now() < until;) {
     if (work.kill()) continue;
     if (work.is_over() || work.is_unstoppable()) return;
-    std::this_thread::sleep_for(Work::kShortestPause);
+    std::this_thread::sleep_for(std::min(work.next_pause(), until - net::now()));
   }
 }
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
+#include "cli/lockctl/held_work/work.hpp"
 #include "cli/lockctl/renewer/script_stderr.hpp"
-#include "cli/lockctl/work/work.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl {

@@ -5,8 +5,8 @@
 #include <functional>
 #include <memory>
 
+#include "cli/lockctl/held_work/work.hpp"
 #include "cli/lockctl/renewer/renewer_watchdog.hpp"
-#include "cli/lockctl/work/work.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/holder/command.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/lockctl/work/work.hpp"
+#include "cli/lockctl/held_work/work.hpp"
 
 namespace lockctl {
 

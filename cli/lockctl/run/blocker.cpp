@@ -101,7 +101,7 @@ std::string name_state_of(const Blocker& blocker) {
   return subject + "held for " + format_rounded(net::now() - blocker.since) + " by " + blocker.holder +
          (blocker.others > 0 ? " and " + std::to_string(blocker.others) + " more" : "") +
          (blocker.note.empty() ? "" : " (note: " + blocker.note + ")") +
-         (blocker.kept_for.empty() ? "" : ", whose script has ended but has left " + blocker.kept_for) +
+         (blocker.kept_for.empty() ? "" : ", whose script has left " + blocker.kept_for) +
          (restriction.empty() ? "" : " and " + restriction);
 }
 

@@ -8,8 +8,8 @@
 #include "cli/common/procfs.hpp"
 #include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/cluster/security.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/script/script.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 
 namespace lockctl {
 

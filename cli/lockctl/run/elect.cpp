@@ -18,8 +18,9 @@ runs the command, and the others wait as standbys.
 
 If the lock is lost, the command and all its descendants are stopped before another machine starts
 it, and lockctl waits for the lock again. When the command and all its descendants have ended,
-including daemons, lockctl releases the lock and exits with the command's code. Without -w, lockctl
-keeps retrying while the cluster is unreachable.
+including daemons, lockctl releases the lock and exits with the command's code. If the command
+fails, what it has left is stopped. Without -w, lockctl keeps retrying while the cluster is
+unreachable.
 
 After SIGTERM or SIGINT, lockctl never waits for the lock again. Without a terminal, a standby
 survives SIGHUP, SIGUSR1 and SIGUSR2, so a service can be reloaded on all machines.

@@ -137,15 +137,16 @@ void report_job_not_run(ClusterClient& cluster, const Global& global, const Once
                 cli::kNotInTime);
   } else if (is_refused(lock::Code::once_input_differs) || is_refused(lock::Code::once_had_no_input)) {
     fail(*refused, code, "--input-hash " + cli::shell_word(once.input) + ": ");
-  } else if (client::is_refused_for(lock::kZoneOption, refused)) {
+  } else if (lock::is_refused_for(lock::kZoneOption, refused)) {
     print_error(once.lock.name + " runs in the time zone " + refused->arguments[2] + ", not " +
                     refused->arguments[3] + "; use that zone, or change it after `" +
                     command_for(global, "jobs", once.lock.name) + " --remove`",
                 code);
-  } else if (client::is_refused_for(lock::kNewerScheduleOption, refused)) {
+  } else if (lock::is_refused_for(lock::kNewerScheduleOption, refused)) {
     print_error(once.lock.name + " has changed to the schedule '" + refused->arguments[2] +
                     "', and this machine still has the former one, " + typed_schedule(once) +
-                    "; update this machine's line, or change the job back by calling it once with --declare",
+                    "; update this machine's line, or change the job back by calling it once with --declare; "
+                    "if the job has several lines, give each line every --every",
                 code);
   } else if (is_refused(lock::Code::once_option_differs)) {
     fail(in_terms_of_flags(*refused, once), code, "cannot acquire " + once.lock.title() + ": ");
@@ -208,7 +209,7 @@ void report_other_schedule(const Once& once, const lock::Period& last) {
   print_error(once.lock.name + " last ran for " + iso_time(last.begins / 1000, once.schedule->zone()) +
               " by the schedule '" + last.schedule + "', which differs from this machine's " +
               typed_schedule(once) +
-              "; the job changes to that, and refuses machines with the former schedule");
+              "; a run by this schedule changes the job, which then refuses the former one");
 }
 
 // Cron reads the five fields of its line in the machine's zone, whatever the job's zone is.

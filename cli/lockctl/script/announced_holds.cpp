@@ -6,11 +6,11 @@
 #include <tuple>
 #include <unistd.h>
 
+#include "cli/lockctl/held_work/process_probe.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 #include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/script/renewer_socket.hpp"
 #include "cli/lockctl/script/script.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
-#include "cli/lockctl/work/script_work.hpp"
 
 namespace lockctl {
 namespace {

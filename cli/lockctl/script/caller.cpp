@@ -5,7 +5,7 @@
 #include <csignal>
 #include <unistd.h>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {

@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <utility>
 
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/bytes.hpp"
 #include "core/client/entry_lease.hpp"
 

@@ -13,9 +13,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
 #include "cli/lockctl/script/name_bits.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/cluster_family.hpp"
 #include "core/base/parse_integer.hpp"

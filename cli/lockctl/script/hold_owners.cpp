@@ -5,7 +5,7 @@
 #include <span>
 #include <unistd.h>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 
 namespace lockctl {
 namespace {

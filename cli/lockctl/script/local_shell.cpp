@@ -4,12 +4,12 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/lockctl/held_work/process_probe.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 #include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
 #include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/renewer_socket.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
-#include "cli/lockctl/work/script_work.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {
@@ -36,18 +36,18 @@ std::size_t LocalShell::distance_to(const std::optional<cli::Process>& process) 
 }
 
 // A job that has lost its parent still has the mark of the script.
-bool LocalShell::is_job(const cli::Process& process) const {
-  const auto above = lineage_of(process.pid);
-  return std::ranges::any_of(shells_, [&](const cli::Process& shell) {
-    return is_among(shell, above) || has_mark(process.pid, shell);
-  });
+std::size_t LocalShell::distance_to_starter(const cli::Process& job) const {
+  const auto above = lineage_of(job.pid);
+  const auto starter = std::ranges::find_if(
+      shells_, [&](const cli::Process& shell) { return is_among(shell, above) || has_mark(job.pid, shell); });
+  return distance_to(starter == shells_.end() ? std::nullopt : std::optional(*starter));
 }
 
 holder::Kinship LocalShell::kinship_of(const std::string& origin) const {
   const auto its = EntryOrigin::decode(origin);
   if (!its) {
     const bool is_renewed = EntryOrigin::is_renewed(origin);
-    return {.is_renewed = is_renewed, .is_outside = is_renewed, .may_be_of_job = true};
+    return {.is_renewed = is_renewed, .is_outside = is_renewed, .to_starter = 0};
   }
   const auto owner = its->owner_for(lineage_);
   const auto& watched = its->watched;
@@ -59,7 +59,7 @@ holder::Kinship LocalShell::kinship_of(const std::string& origin) const {
       .is_for_job = is_for_job,
       .is_outside = is_for_job && !(owner && is_among(*owner, lineage_)) && !has_mark(::getpid(), *watched),
       .is_abandoned = !watched && !owner,
-      .may_be_of_job = !owner || is_job(*owner)};
+      .to_starter = owner ? distance_to_starter(*owner) : 0};
 }
 
 // The renewers cover a script whose notes cannot be read, as under sudo.

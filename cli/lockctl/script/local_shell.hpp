@@ -41,7 +41,7 @@ class LocalShell : public holder::Shell {
 
  private:
   std::size_t distance_to(const std::optional<cli::Process>& process) const;
-  bool is_job(const cli::Process& process) const;
+  std::size_t distance_to_starter(const cli::Process& job) const;
 
   ShellServers servers_;
   std::vector<cli::Process> lineage_;

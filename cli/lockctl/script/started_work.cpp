@@ -7,10 +7,10 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/lockctl/held_work/process_names.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
-#include "cli/lockctl/work/process_names.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -40,24 +40,19 @@ std::optional<cli::Process> working_shell(const std::optional<EntryOrigin>& orig
   return callers.back();
 }
 
-// Returns the processes that only carry the input or the output of the shells, as the `tee` of
-// `exec > >(tee log)` does. They end after the shell, or when it has read them.
+// Returns the processes that only carry the output of the shells, as the `tee` of `exec > >(tee log)` does.
+// They end after the shell. A process whose output the shell reads may be its work.
 std::set<pid_t> carriers_among(const std::vector<pid_t>& pids, const std::vector<cli::Process>& shells) {
-  std::set<std::uint64_t> inputs, outputs;
-  for (const auto& shell : shells) {
-    auto pipes = open_pipes_of(shell.pid);
-    if (pipes.standard_input) inputs.insert(*pipes.standard_input);
-    outputs.merge(pipes.written);
-  }
+  std::set<std::uint64_t> outputs;
+  for (const auto& shell : shells) outputs.merge(open_pipes_of(shell.pid).written);
   std::map<pid_t, OpenPipes> others;
   for (const pid_t pid : pids) others.emplace(pid, open_pipes_of(pid));
   std::set<pid_t> carriers;
   const auto take_carrier = [&](const auto& other) {
     const auto &input = other.second.standard_input, &output = other.second.standard_output;
-    const bool is_reader = input && outputs.contains(*input), is_writer = output && inputs.contains(*output);
-    if (is_reader && output) outputs.insert(*output);
-    if (is_writer && input) inputs.insert(*input);
-    return (is_reader || is_writer) && carriers.insert(other.first).second;
+    if (!input || !outputs.contains(*input)) return false;
+    if (output) outputs.insert(*output);
+    return carriers.insert(other.first).second;
   };
   while (std::erase_if(others, take_carrier) > 0) continue;
   return carriers;
@@ -88,7 +83,10 @@ std::optional<StartedWork> StartedWork::find(const std::string& origin) {
   for (const auto& parent : work.shells_) {
     for (const pid_t pid : cli::children_of(parent.pid)) {
       const auto child = cli::find_process(pid);
-      if (child && work.is_new(*child)) work.jobs_.push_back(*child), pids.push_back(pid);
+      // A job that has replaced itself with the release has younger siblings, which are not its work.
+      if (child && work.is_new(*child) &&
+          (parent.pid == ::getpid() || is_older(*child, work.shells_.front())))
+        work.jobs_.push_back(*child), pids.push_back(pid);
     }
   }
   if (!pids.empty()) {

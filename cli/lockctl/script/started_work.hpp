@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/lockctl/work/script_work.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 
 namespace lockctl {
 

@@ -15,8 +15,9 @@ namespace {
 constexpr const char* kBreakHelp = R"(
 Force another client to give up a lock. The holder is notified at its next renewal and stops its
 command. The lock stays blocked until the holder confirms that or its lease ends, so the holder is
-safe until then. --now frees the lock at once, also after an earlier break: two clients may then
-work at the same time, and only resources that check fencing tokens are protected.
+safe until then. A holder that cannot stop its work keeps extending that lease. --now frees the lock
+at once, also after an earlier break: two clients may then work at the same time, and only resources
+that check fencing tokens are protected.
 
 A hold of several names ends for all of them, and needs the permission `break` on each.
 NAME can be the absolute path of a file that `lockctl flock` has locked.

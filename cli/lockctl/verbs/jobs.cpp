@@ -140,8 +140,8 @@ Exit codes:
 
 JSON output:
   One line for each job, with the fields of `lockctl status`, health (ok, late, overlong or failed),
-  due_ms, late_ms (null if it is on time), pause (null if it is not paused) and failed_periods_ms
-  (if periods have failed when they were caught up).
+  due_ms, late_ms (null if it is on time), pause (null if it is not paused), failed_periods_ms
+  (if periods have failed when they were caught up) and refuses_former_schedule (if it is true).
   --remove prints name and existed; --pause and --resume print name, paused and until_ms.)";
 
 struct JobFilter {
@@ -175,7 +175,8 @@ std::vector<std::string> job_cells(const Global& global, const lock::NameView& v
   const auto health = lock::health_of(job, now);
   const auto earlier = earlier_failures_text(job, health);
   return {global.short_name(view.name),
-          (last ? run_result_text(*last) : "no run yet") + (earlier.empty() ? "" : "; " + earlier),
+          (last ? run_result_text(*last) : "no run yet") + (earlier.empty() ? "" : "; " + earlier) +
+              (health.refuses_callers ? "; refuses a former schedule" : ""),
           last ? relative_time_text(last->started, now) : "-",
           last ? length_text(last->duration) : "-",
           next_cell(job, health, now),

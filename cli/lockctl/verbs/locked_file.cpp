@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <unistd.h>
 
-#include "cli/lockctl/work/file_holders.hpp"
-#include "cli/lockctl/work/process_names.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/file_holders.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"
 
 namespace lockctl {

@@ -11,6 +11,7 @@
 #include "cli/lockctl/cluster/endless_hold.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/suggested_command.hpp"
@@ -20,7 +21,6 @@
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/release_all.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "core/holder/calls.hpp"
 #include "core/holder/release.hpp"
 

@@ -208,7 +208,7 @@ JSON output:
   name, holder_count, waiters (a count), and:
   holders          token, who, note, mode (exclusive, shared or counted), limit and slot (if
                    counted), detached, entries, with (its other names), held_for_ms, left_ms
-                   (null without expiry), kept_for (if its script has ended), owner (if it has
+                   (null without expiry), kept_for (what its script has left), owner (if it has
                    one), marked_entries (if nested entries wait for a further release)
   holder           The first holder, or null
   line             The first waiters, if there are any: who, note, mode, with (if any)

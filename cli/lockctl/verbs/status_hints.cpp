@@ -66,7 +66,10 @@ class Hints {
     for (const auto token : releasable) command("release", {token_flag(token)});
     if (!unreleasable.empty()) hint("if the job has ended and its hold is re-entered or another account's:");
     for (const auto token : unreleasable) break_now(token);
-    if (std::ranges::any_of(view_.holders, lock::is_endless, &lock::Holder::left)) hint(kHowToPrevent);
+    const auto may_be_forgotten = [](const lock::Holder& holder) {
+      return lock::is_endless(holder.left) && holder.owner.empty();
+    };
+    if (std::ranges::any_of(view_.holders, may_be_forgotten)) hint(kHowToPrevent);
     if (view_.holder_count > view_.holders.size())
       hint("more holders exist; `lockctl status` shows them once these have ended");
   }
@@ -88,8 +91,8 @@ class Hints {
     for (const auto& block : view_.blocks) {
       const auto left = format_rounded(block.left);
       if (block.broken) {
-        const auto how_long =
-            lock::is_endless(block.left) ? "until its owner releases it" : "for up to " + left;
+        const auto how_long = lock::is_endless(block.left) ? "until its owner releases it"
+                                                           : "for up to " + left + " unless it reports work";
         hint("a broken hold keeps the lock " + how_long + "; if its holder is dead, to free it now:");
         break_now(block.token);
       } else {

@@ -105,7 +105,7 @@ class OnceCall {
     } else if (once_.claim && client::lacks_period_state(refused)) {
       end.code = kFailed;
       end.unclaimed = *refused;
-    } else if (once_.may_change_zone && client::is_refused_for(lock::kZoneOption, refused)) {
+    } else if (once_.may_change_zone && lock::is_refused_for(lock::kZoneOption, refused)) {
       co_await process_.close();
       co_return CallEnd{.code = kFailed, .has_other_zone = true};
     } else if (once_.declares && is_refused(lock::Code::period_is_running)) {

@@ -140,6 +140,7 @@ void use_schedule(Job& job, const Period& period, const ForJob& request) {
   const bool has_own = request.terms && request.terms->period;
   job.in_use_until = end_of_next(has_own ? *request.terms->period : period, request.claim);
   if (period.schedule == job.period.schedule) return;
+  job.refused_until = 0;
   std::erase_if(job.former, [&](const Period& one) { return one.schedule == period.schedule; });
   if (job.former.size() >= kFormerSchedulesMax) job.former.erase(job.former.begin());
   job.former.push_back(job.period);
@@ -215,6 +216,11 @@ void record_call(Context& ctx, const Caller& caller, const Once& request) {
                 {*request.period, wall, ctx.head.stamp, caller.session.who.view(), tenure_of(request.claim)});
 }
 
+void record_refusal(Job& job, const Once& request, const Refused& refused) {
+  if (is_refused_for(kNewerScheduleOption, &refused))
+    job.refused_until = std::min(end_of_next(*request.period, request.claim), job.in_use_until);
+}
+
 void record_skip(Context& ctx, const std::string& name, const Period& period, PeriodState state) {
   Job* job = edit_job(ctx, name);
   if (job == nullptr || is_forgotten(*job->periods, period.begins)) return;
@@ -269,7 +275,7 @@ bool record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end) 
   if (found == nullptr || found->running() == nullptr || found->running()->token != token) return false;
   Job& job = *edit_job(ctx, name);
   const auto begins = job.running()->period_begins;
-  finish_run(job, time_between(hold.since, ctx.head.stamp), end, ctx.head.rules());
+  finish_run(job, ctx.head.age_of(hold.since, hold.wall_since, ctx.head.stamp), end, ctx.head.rules());
   const PeriodEntry* entry = job.periods ? find_period(*job.periods, begins) : nullptr;
   return entry != nullptr && !entry->has_result();
 }
@@ -279,7 +285,9 @@ Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request) {
   if (ctx.jobs.find(request.name) == nullptr) return Updated{0};
   if (const auto& schedule = request.former_schedule; !schedule.empty()) {
     const auto is_named = [&](const Period& one) { return one.schedule == schedule; };
-    if (std::erase_if(ctx.jobs.edit(request.name).former, is_named) == 0) return Updated{0};
+    Job& job = ctx.jobs.edit(request.name);
+    if (std::erase_if(job.former, is_named) == 0) return Updated{0};
+    job.refused_until = 0;
     ctx.audit(request.name, AuditWhat::job, Token(), caller.session.who, "may change back to " + schedule);
     return Updated{1};
   }
@@ -310,7 +318,8 @@ Outcome execute(Context& ctx, const Caller& caller, const ReportRun& request) {
   run.who = hold->who.view();
   run.is_rerun = true;
   append_run(job, std::move(run), ctx.head.limits.tuning);
-  finish_run(job, time_between(hold->since, ctx.head.stamp), {request.code}, ctx.head.rules());
+  finish_run(job, ctx.head.age_of(hold->since, hold->wall_since, ctx.head.stamp), {request.code},
+             ctx.head.rules());
   ctx.audit(request.name, AuditWhat::job, request.token, hold->who,
             "run again with exit code " + std::to_string(request.code));
   return Updated{1};

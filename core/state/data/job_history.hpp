@@ -12,6 +12,8 @@ const JobPeriods& periods_of(const State& state, const std::string& name, JobPer
 
 // Call this when a Once with a period arrives. Requires level 4, and that the job exists.
 void record_call(Context& ctx, const Caller& caller, const Once& request);
+// Notes the refusal of a former schedule, because a wrong change of the schedule may have stopped the job.
+void record_refusal(Job& job, const Once& request, const Refused& refused);
 // Marks a period that has not run as skipped. `state` says why.
 void record_skip(Context& ctx, const std::string& name, const Period& period, PeriodState state);
 // Returns the refusal of a Once whose job is paused now, by the caller's clock, and marks its period as

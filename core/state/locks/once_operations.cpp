@@ -188,13 +188,14 @@ std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Once& r
   const Job* job =
       request.period && ctx.head.rules().has_period_table ? ctx.jobs.find(request.name) : nullptr;
   if (job == nullptr) return answer_or_enqueue(ctx, caller, request);
-  // The caller's clock can reopen periods, and the decision depends on that. But a refusal has no effect.
+  // The caller's clock can reopen periods, and the decision depends on that. But a refusal undoes that.
   Job before = *job;
   record_call(ctx, caller, request);
   auto outcome = answer_or_enqueue(ctx, caller, request);
   const auto* refused = outcome ? base::get_if<Refused>(&*outcome) : nullptr;
-  if (refused != nullptr && refused->code != Code::job_paused)
-    ctx.jobs.edit(request.name) = std::move(before);
+  if (refused == nullptr || refused->code == Code::job_paused) return outcome;
+  record_refusal(before, request, *refused);
+  ctx.jobs.edit(request.name) = std::move(before);
   return outcome;
 }
 

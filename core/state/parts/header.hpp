@@ -54,8 +54,8 @@ struct Header {
 
   const Rules& rules() const { return Rules::at(level); }
 
-  // Returns the time of this entry in milliseconds since 1970, or 0 if that is unknown. Rows keep it only to
-  // show their age. No decision depends on it.
+  // Returns the time of this entry in milliseconds since 1970, or 0 if that is unknown. Rows keep it for
+  // their age and the duration of a run. No lease depends on it.
   std::int64_t wall_time() const {
     return wall_offset == 0 ? 0 : wall_offset + static_cast<std::int64_t>(stamp.ms);
   }

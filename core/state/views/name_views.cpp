@@ -97,7 +97,7 @@ std::vector<std::string> other_names(const State& state, const Waiting& request,
 
 Job view_job(const State& state, const std::string& name, Job job, LogTime now) {
   const Hold* hold = job.running() != nullptr ? state.locks.find_hold(name, job.running()->token) : nullptr;
-  if (hold != nullptr) job.runs.back().duration = time_between(hold->since, now);
+  if (hold != nullptr) job.runs.back().duration = state.head.age_of(hold->since, hold->wall_since, now);
   return job;
 }
 

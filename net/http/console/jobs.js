@@ -8,7 +8,7 @@ function runBadge(run) {
 }
 
 /** @param {Name} name */
-function jobBadges({job, health, late_ms, pause, failed_periods_ms = []}) {
+function jobBadges({job, health, late_ms, pause, failed_periods_ms = [], refuses_former_schedule}) {
   const isRunning = job?.runs.at(-1)?.state === "running";
   const result = job?.result;
   const earlier = failed_periods_ms.filter((begins) => begins !== result?.period_begins_ms).length;
@@ -18,6 +18,7 @@ function jobBadges({job, health, late_ms, pause, failed_periods_ms = []}) {
     job?.runs.length === 0 && badge("plain", "No run yet"),
     pause && badge("plain", "Paused"), result && !hidesSuccess && runBadge(result),
     earlier > 0 && badge("bad", `${count(earlier, "earlier period")} failed`),
+    refuses_former_schedule ? badge("bad", "Refuses a former schedule") : "",
     late_ms ? badge("warn", `Late by ${duration(late_ms)}`) : "");
 }
 

@@ -159,7 +159,7 @@ function holdersCard({name, holders, holder_count}) {
   return card("Holders",
     table(holders, (holder) => holder.token, {
       "Holder": (holder) => [holder.who, aside(holder.owner && `Owner: ${holder.owner}`), aside(holder.note),
-        aside(holder.kept_for && `Its script has ended; kept for the processes ${holder.kept_for}`)],
+        aside(holder.kept_for && `Kept for processes that its script has left: ${holder.kept_for}`)],
       "Account": (holder) => holder.account,
       "Token": (holder) => String(holder.token),
       "Mode": (holder) => [holder.mode, otherLocks(holder.with)],

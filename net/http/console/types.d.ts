@@ -2,7 +2,8 @@
 
 interface Holder {
   token: number; who: string; note: string; mode: string; limit?: number; account?: string;
-  held_for_ms: number; left_ms: number | null; with: string[]; detached: boolean; kept_for?: string; owner?: string;
+  held_for_ms: number; left_ms: number | null; with: string[]; detached: boolean; entries: number;
+  kept_for?: string; owner?: string;
 }
 interface Run {
   period_begins_ms: number; period_ends_ms: number; started_ms: number; duration_ms: number;
@@ -28,7 +29,7 @@ interface Name {
   grace_period_ms?: number; record: StatusRecord | null;
   job?: Job; health?: "ok" | "late" | "overlong" | "failed"; due_ms?: number; late_ms?: number | null;
   pause?: Pause | null;
-  failed_periods_ms?: number[];
+  failed_periods_ms?: number[]; refuses_former_schedule?: boolean;
   member?: Member; pool_waiters?: number; pool_line?: Waiter[];
 }
 interface Found { names: Name[]; after: string | null; missing_groups: number[] }

@@ -277,6 +277,7 @@ void walk(auto& codec, Is<RecordSeen> auto& it) {
 }
 void walk(auto& codec, Is<StatusSeen> auto& it) {
   fields(codec, it.record, it.holders, it.more);
+  for (const Token holder : it.holders) codec.require(holder != 0);
 }
 void walk(auto& codec, Is<Run> auto& it) {
   codec.nonzero(it.token);

@@ -327,6 +327,9 @@ Ret read_status_seen(Members& ret) {
   const bool one = ret.has("holder") && !ret.is_null("holder");
   if (ret.has("holders")) {
     seen.holders = ret.tokens("holders");
+    for (const Token holder : seen.holders) {
+      if (holder == 0) ret.fail("\"ret.holders\" contains 0; tokens start at 1");
+    }
     if (ret.has("holder") && seen.holders != (one ? std::vector{ret.token("holder")} : std::vector<Token>()))
       ret.fail("\"ret.holder\" contradicts \"ret.holders\"; expected the same token, or only the list");
   } else if (one) {

@@ -49,6 +49,14 @@ lock::Command as_routed(lock::Command command) {
   return command;
 }
 
+// Returns the command as a cluster of that level stores it, which drops the ignorable fields of later levels.
+lock::Command as_stored(const lock::Command& command, base::Level level) {
+  if (wire::level_needed(command) > level) return command;
+  const auto bytes = wire::encode(lock::kMessageCodec, std::vector{command}, level);
+  const auto stored = wire::decode_commands(lock::kMessageCodec, bytes, level);
+  return stored.ok() ? stored.value().front() : command;
+}
+
 // Returns the sender of a command that a client composes in full. A server composes the others.
 const lock::Identity* client_of(const lock::Command& command) {
   return base::visit(
@@ -95,8 +103,10 @@ void AccessChecker::on_request(ConnectionNumber from, const wire::Frame& frame, 
   const auto request = wire::decode_request(frame.payload, frame.level);
   if (!request.ok()) return;
   if (const auto command = command_of(request->request)) {
-    submitted_.insert(encode_signed(by, *command));
-    submitted_.insert(encode_signed(by, as_routed(*command)));
+    for (const auto& form : {*command, as_stored(*command, base::kLevelBaseline)}) {
+      submitted_.insert(encode_signed(by, form));
+      submitted_.insert(encode_signed(by, as_routed(form)));
+    }
     // A server reads a group's clock for a request by renewing its session there.
     if (const auto* sequenced = base::get_if<lock::Sequenced>(&*command))
       submitted_.insert(encode_signed(by, lock::KeepAlive{sequenced->session}));

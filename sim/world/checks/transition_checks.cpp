@@ -89,10 +89,10 @@ std::optional<std::string> TransitionChecks::judge_refusal(const check::Transiti
     (void)expected.apply(expected.stamp(),
                          {lock::KeepAlive{request->session, request->by, request->acknowledged}});
   const char* part = check::visible_difference(expected, step.after);
-  // The job records that its caller has skipped a period.
-  const bool is_skip =
-      part != nullptr && part == std::string_view("jobs") && refused->code == lock::Code::job_paused;
-  if (part == nullptr || is_skip) return std::nullopt;
+  // A job records that its caller has skipped a period, or has a former schedule.
+  const bool is_recorded =
+      refused->code == lock::Code::job_paused || lock::is_refused_for(lock::kNewerScheduleOption, refused);
+  if (part == nullptr || (is_recorded && part == std::string_view("jobs"))) return std::nullopt;
   return "refusal_had_effect: a request was refused (" + refused->text() + "), but changed the " + part;
 }
 

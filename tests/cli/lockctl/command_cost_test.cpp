@@ -5,8 +5,8 @@
 #include <limits>
 #include <regex>
 
+#include "cli/lockctl/held_work/watched_script.hpp"
 #include "cli/lockctl/process/abstract_sockets.hpp"
-#include "cli/lockctl/work/watched_script.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {

@@ -44,7 +44,8 @@ TEST_F(DevVerb, UpMentionsAConfigurationFileThatNamesAnotherCluster) {
 
 TEST_F(DevVerb, BenchLeavesNeitherAnEarlierReportNorAnEmptyOne) {
   const std::string bench =
-      "echo '<title>lockctl bench: earlier' >page; lockctl bench --endpoints unix:$PWD/absent --report page ";
+      "echo '<!DOCTYPE html><title>lockctl bench: earlier' >page; "
+      "lockctl bench --endpoints unix:$PWD/absent --report page ";
   EXPECT_THAT(shell(bench + "--clients 0 || cat page").out, HasSubstr("<p>--clients: must be"));
   EXPECT_EQ(shell("echo mine >own; lockctl bench --report own --clients 0 || cat own").out, "mine\n");
   EXPECT_THAT(shell(bench + "--warmup 0s --secs 1ms || cat page").out, HasSubstr("bench: no result</h1>"));

@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
-#include "cli/lockctl/work/process_probe.hpp"
 #include "tests/cli/lockctl_world.hpp"
 
 namespace lockctl {
@@ -123,7 +123,7 @@ cli::Process fork_with_blocked_interrupt(std::chrono::milliseconds busy_for) {
 TEST(HoldOwners, AShellThatIsStillStartingItsJobDoesNotHideThatItIsInTheBackground) {
   const auto job = fork_with_blocked_interrupt(std::chrono::milliseconds(0));
   const auto shell = fork_with_blocked_interrupt(std::chrono::milliseconds(100));
-  EXPECT_EQ(job_kind_of(job, shell), JobKind::background);
+  EXPECT_EQ(job_kind_of(job, shell), JobKind::like_background);
   for (const pid_t pid : {job.pid, shell.pid}) {
     ::kill(pid, SIGKILL);
     ::waitpid(pid, nullptr, 0);

@@ -300,7 +300,7 @@ TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {
                        "$L acquire --while-pid $$ --on-lost kill $N; echo $?; marks >$F.after")
                        .wait();
   EXPECT_EQ(end.out, "2\n");
-  EXPECT_THAT(end.err, HasSubstr("init process"));
+  EXPECT_THAT(end.err, HasSubstr("first process of a container"));
   EXPECT_EQ(read("after"), read("before"));
 }
 

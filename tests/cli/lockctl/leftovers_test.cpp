@@ -39,7 +39,7 @@ TEST_F(Leftovers, AreNamedEvenWithQuietIfTheyAreStopped) {
 
 TEST_F(Leftovers, ThatAreDaemonsAreLeftAlone) {
   create("sh", "setsid sleep 600 & echo $! >$F.daemon");
-  for (const std::string verb : {"run", "once", "elect"}) {
+  for (const std::string verb : {"run", "once"}) {
     const auto end = start("$L -q " + verb + " $N-" + verb + " -- sh $F.sh").wait();
     const pid_t daemon = written_pid("daemon");
     EXPECT_EQ(end.code, 0) << end.err;

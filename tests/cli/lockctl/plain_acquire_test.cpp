@@ -353,6 +353,25 @@ TEST_F(PlainAcquire, AJobThatReleasesItsSlotDoesNotWaitForTheOthers) {
   EXPECT_FALSE(is_held());
 }
 
+TEST_F(PlainAcquire, AJobThatEndsWithItsReleaseDoesNotWaitForTheOthers) {
+  const auto end = start_in(bashes_.front(), R"sh(
+      t=$($L acquire $N); (await work; exec $L release $N --token $t) & first=$!
+      sh $F.job & wait $first; is_free && echo free; touch $F.finish; wait)sh")
+                       .wait();
+  EXPECT_EQ(end.out, "free\n") << end.err;
+}
+
+TEST_F(PlainAcquire, AReleaseWaitsForACommandWhoseOutputTheScriptReads) {
+  auto script = start_in(
+      "bash", "$L acquire $N; trap '$L release $N' EXIT; while read -r l; do :; done < <(sh $F.job)");
+  written_pid("work");
+  ::kill(script.pid(), SIGTERM);
+  ASSERT_TRUE(world::eventually([&] { return world::dead(script.pid()); }));
+  EXPECT_TRUE(is_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
 TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
   auto script = start_in("bash", "$L acquire --owner $N $N; trap '$L release --owner $N' EXIT; sh $F.job");
   written_pid("work");
@@ -370,8 +389,7 @@ TEST_F(PlainAcquire, AReleaseWaitsForNoOtherProcess) {
          {"sleep 60 & $L acquire $N; $L release $N", "$L acquire $N; sleep 60 & $L release --now $N",
           "$L acquire $N; setsid sleep 60 & $L release $N",
           "$L acquire $N; nohup sleep 60 >/dev/null 2>&1 & $L release $N",
-          "$L acquire $N; exec > >(cat | cat); $L release $N | cat | cat",
-          "$L acquire $N; { read -r line; $L release $N; } < <(echo; exec sleep 60)"}) {
+          "$L acquire $N; exec > >(cat | cat); $L release $N | cat | cat"}) {
       SCOPED_TRACE(bash + ": " + script);
       const auto end = start_in(bash, "trap 'kill $! 2>/dev/null || :' EXIT; " + script + "; is_free").wait();
       EXPECT_EQ(end.code, 0);

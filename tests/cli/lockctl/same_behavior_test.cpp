@@ -42,6 +42,8 @@ for verb in run once elect; do
   # A slow machine can take a second for the background processes.
   sed -i '/^lockctl: still holding /d' err
 done
+# An election stops the daemons of a command that has failed.
+grep -qx 0 "$F.bare/code" || sed -i '/^lockctl: terminated 1 process .* ssh-agent /d' "$F.elect/err"
 # A job that gets SIGTERM runs again, so its caller reports no success.
 if [[ $signal = -TERM* ]] && grep -qx 0 "$F.bare/code"; then
   grep -qx 143 "$F.once/code" && echo 0 >"$F.once/code" || exit

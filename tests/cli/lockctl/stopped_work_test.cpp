@@ -11,7 +11,7 @@
 #include <thread>
 #include <unistd.h>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {
@@ -47,6 +47,44 @@ TEST_F(StoppedWork, OfAnotherUserKeepsABrokenLockBlockedBeyondItsLease) {
   }
 }
 
+class UnstoppableWork : public StoppedWork {
+ protected:
+  void SetUp() override {
+    if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
+  }
+  // Breaks the test's lock, which `form` holds for a command of another user.
+  void expect_kept(const std::string& lock, const std::string& form) const {
+    create("sh",
+           "exec " + form + " sh -c 'echo $$ >$F.work; exec setpriv --reuid 65534 --clear-groups sleep 60'");
+    const auto holder = start("exec setpriv --bounding-set -kill bash $F.sh");
+    const pid_t work = written_pid("work");
+    break_hold();
+    EXPECT_EQ(world::ctl({"run", "-w", "5s", lock, "--", "true"}).code, 124);
+    ::kill(work, SIGKILL);
+  }
+};
+
+TEST_F(UnstoppableWork, KeepsANestedLockWhenTheOuterOneIsBroken) {
+  expect_kept(name_ + "-inner", "$L run --kill-mode mixed -t 2s $N -- $L run -t 2s $N-inner --");
+}
+
+TEST_F(UnstoppableWork, KeepsTheLockOfAnElectionAsADaemon) {
+  expect_kept(name_, "$L elect -t 2s $N -- setsid -f");
+}
+
+TEST_F(StoppedWork, CompletesTheCleanupUnderANestedRun) {
+  create("inner", "trap 'sh -c \"sleep 0.3; echo cleaned >$F.cleanup\"' EXIT; " + work_);
+  for (int round = 0; round < 3; ++round) {
+    create("sh", "$L acquire -t 6s --while-pid $$ $N; $L run $N-inner -- bash $F.inner; exit");
+    for (const auto* file : {"work", "cleanup"}) create(file, "");
+    auto script = start("exec bash $F.sh");
+    written_pid("work");
+    break_hold();
+    ASSERT_EQ(next_holder("20s"), 0);
+    EXPECT_EQ(read("cleanup"), "cleaned\n");
+  }
+}
+
 TEST_F(StoppedWork, CompletesTheCleanupOfItsExitTrap) {
   for (int round = 0; round < 5; ++round) {
     create("sh",
@@ -64,7 +102,7 @@ TEST_F(StoppedWork, IsFollowedByTheLockDelayUnlikeWorkThatEndsByItself) {
   const std::string acquire = "$L acquire --lock-delay 10m --while-pid $$ $N; ";
   for (const auto& script :
        {std::string("$L run --lock-delay 10m $N -- false"), acquire + "$L release $N; exit"}) {
-    start(script).wait();
+    (void)start(script).wait();
     ASSERT_EQ(next_holder("20s"), 0) << script;
   }
   int number = 0;
@@ -82,7 +120,7 @@ TEST_F(StoppedWork, IsFollowedByTheLockDelayUnlikeWorkThatEndsByItself) {
       });
     }));
     ::kill(holder.pid(), SIGTERM);
-    holder.wait();
+    (void)holder.wait();
     ASSERT_TRUE(world::eventually([&] { return field("holder").is_null(); }));
     EXPECT_GT(field("blocked_for_ms"), 500'000) << script;
   }
@@ -96,6 +134,30 @@ TEST_F(StoppedWork, OfAnElectionIncludesADaemon) {
   EXPECT_EQ(election.wait().code, 143);
   EXPECT_TRUE(world::dead(daemon));
   EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(StoppedWork, OfAnElectionEndsWhenItsCommandFails) {
+  auto election = start(
+      "exec $L elect $N -- sh -c 'setsid -f sh $F.job >/dev/null 2>&1; "
+      "until [ -s $F.work ]; do sleep 0.02; done; exit 3'");
+  const pid_t helper = written_pid("work");
+  EXPECT_EQ(election.wait().code, 3);
+  EXPECT_TRUE(world::dead(helper));
+}
+
+TEST_F(StoppedWork, OfAnElectionGetsAReloadAfterItHasDetachedItself) {
+  create("daemon",
+         "trap 'echo >$F.resized' WINCH; trap 'echo $$ >$F.reloaded; exit' USR1; echo $$ >$F.work; "
+         "until [ -e $F.finish ]; do sleep 0.02; done");
+  auto election = start(
+      "exec $L elect $N -- sh -c 'echo $$ >$F.starter; setsid -f sh $F.daemon' </dev/null >/dev/null 2>&1");
+  const pid_t daemon = written_pid("work"), starter = written_pid("starter");
+  ASSERT_TRUE(world::eventually([&] { return !cli::find_process(starter); }));
+  ::kill(election.pid(), SIGWINCH);
+  EXPECT_TRUE(stays_held());
+  ::kill(election.pid(), SIGUSR1);
+  EXPECT_EQ(written_pid("reloaded"), daemon);
+  EXPECT_EQ(read("resized"), "");
 }
 
 class WatchedProcess : public StoppedWork {
@@ -137,7 +199,18 @@ TEST_F(WatchedProcess, ThatHasEnteredAContainerKeepsItsLockForItsOrphans) {
   ASSERT_EQ(start("nsenter --target " + init + " --pid --mount bash $F.sh").wait().code, 0);
   EXPECT_TRUE(stays_held());
   create("finish");
-  container.wait();
+  (void)container.wait();
+}
+
+// The guard of `run` adopts the orphans in place of process 1.
+TEST_F(StoppedWork, IncludesOrphansThatAnAncestorHasAdopted) {
+  create("sh", "$L acquire --while-pid $$ $N; sh $F.job >/dev/null 2>&1 & exit");
+  auto outer = start("exec $L run $N.outer -- bash -c 'bash $F.sh; echo 1 >$F.ended'");
+  written_pid("ended");
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+  EXPECT_EQ(outer.wait().code, 0);
 }
 
 TEST_F(StoppedWork, NeedsAKernelThatCanWatchProcesses) {
@@ -145,7 +218,7 @@ TEST_F(StoppedWork, NeedsAKernelThatCanWatchProcesses) {
        {std::pair("pidfd_open", SYS_pidfd_open), {"close_range", SYS_close_range}}) {
     for (const char* request :
          {"run $N -- true", "acquire --while-pid $$ $N", "flock -n --name $N $F.lock true"}) {
-      world::Ended end;
+      world::Outcome end;
       // A filter applies to the thread that installs it, and to the processes that this thread starts.
       std::thread([&, refused = static_cast<std::uint32_t>(number)] {
         sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),

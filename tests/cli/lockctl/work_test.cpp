@@ -1,9 +1,8 @@
 // Tests how lockctl::Work lists and stops processes, on a table that needs no real ones.
-#include "cli/lockctl/work/work.hpp"
+#include "cli/lockctl/held_work/work.hpp"
 
 #include <functional>
 #include <gtest/gtest.h>
-#include <utility>
 
 namespace lockctl {
 namespace {
@@ -15,6 +14,8 @@ struct Row {
   cli::Process process;
   bool is_marked = false;
   bool is_foreign = false;  // It may not be signaled.
+  bool is_lockctl = false;
+  bool is_starved = false;  // It gets no processor.
 };
 
 // A killed process exits at once, and init adopts its children. SIGTERM is only recorded.
@@ -44,12 +45,14 @@ class Table : public ProcessTable {
     return children;
   }
   void terminate(const cli::Process& process) const override { terminated.push_back(process.pid); }
+  bool has_yet_to_take_sigterm(pid_t pid) const override { return rows_.at(pid).is_starved; }
   cli::Signalled kill(pid_t pid) const override {
     if (!has(pid)) return cli::Signalled::gone;
     if (rows_.at(pid).is_foreign) return cli::Signalled::not_permitted;
     exit(pid);
     return cli::Signalled::yes;
   }
+  bool keeps_a_lock(pid_t pid) const override { return has(pid) && rows_.at(pid).is_lockctl; }
 
   mutable std::vector<pid_t> terminated;
 
@@ -70,14 +73,14 @@ class TableWork : public Work {
   }
 
   mutable std::size_t tests = 0;
-  mutable std::function<void()> after_listing;  // is called once
+  std::function<void(int listing)> after_listing;
 
  private:
   bool is_running() override { return table_.has(kScript); }
   std::vector<pid_t> roots() const override { return {kScript}; }
   std::vector<pid_t> candidates() const override {
     auto orphans = table_.children_of(kInit, cli::Threads::first);
-    if (after_listing) std::exchange(after_listing, nullptr)();
+    if (after_listing) after_listing(listings_++);
     return orphans;
   }
   bool accepts(pid_t pid) const override { return ++tests, table_.is_marked(pid); }
@@ -85,6 +88,7 @@ class TableWork : public Work {
   bool is_daemon(const cli::Process& process) const override { return process.session != kSession; }
 
   const Table& table_;
+  mutable int listings_ = 0;
 };
 
 using Pids = std::vector<pid_t>;
@@ -124,12 +128,21 @@ TEST_F(WorkOnATable, LastsUntilTheLastOrphanHasEndedButNotForADaemon) {
 TEST_F(WorkOnATable, FindsTheChildOfAProcessThatExitsDuringTheSearch) {
   table_.fork(kScript, 11);
   table_.exit(kScript);
-  work_.after_listing = [&] {
-    table_.fork(11, 12);
-    table_.exit(11);
+  work_.after_listing = [&](int listing) {
+    if (listing >= 2) return;
+    table_.fork(11 + listing, 12 + listing);
+    table_.exit(11 + listing);
   };
   work_.scan();
-  EXPECT_EQ(work_.pids(), Pids{12});
+  EXPECT_EQ(work_.pids(), Pids{13});
+}
+
+TEST_F(WorkOnATable, EndsWhileOtherOrphansKeepArriving) {
+  table_.fork(kInit, 999);
+  table_.exit(kScript);
+  work_.after_listing = [&](int listing) { table_.fork(kInit, 1000 + listing); };
+  work_.scan();
+  EXPECT_TRUE(work_.is_over());
 }
 
 TEST_F(WorkOnATable, ForgetsAMemberWhosePidIsReused) {
@@ -178,6 +191,47 @@ TEST_F(WorkOnATable, FindsOrphansInSmallStepsWhileTheScriptResists) {
   EXPECT_EQ(table_.terminated, (Pids{kScript, 12}));
 }
 
+TEST_F(WorkOnATable, LeavesTheProcessorToAMemberThatHasYetToTakeItsSignal) {
+  add_strangers();
+  auto& member = table_.fork(kScript, 11);
+  member.is_starved = true;
+  base::Duration pause{};
+  for (int scan = 0; scan < 5; ++scan) {
+    work_.terminate();
+    pause = work_.next_pause();
+  }
+  EXPECT_EQ(work_.tests, 0U);
+  EXPECT_GE(pause, 16 * Work::kShortestPause);
+  member.is_starved = false;
+  for (int scan = 0; scan < 5; ++scan) work_.terminate();
+  EXPECT_GT(work_.tests, 0U);
+}
+
+TEST_F(WorkOnATable, KillsOrphansBesideAMemberThatNeverTakesItsSignal) {
+  table_.fork(kScript, 11);
+  table_.fork(11, 12);
+  table_.exit(11);
+  auto& blocked = table_.fork(kScript, 13);
+  blocked.is_starved = blocked.is_foreign = true;
+  work_.terminate();
+  for (int step = 0; step < 5; ++step) work_.kill();
+  EXPECT_FALSE(table_.has(12));
+}
+
+TEST_F(WorkOnATable, TracksItsMembersWithoutASearch) {
+  add_strangers();
+  table_.fork(kScript, 11).is_marked = false;
+  work_.begin_stop();
+  work_.track();
+  table_.exit(kScript);
+  work_.track();
+  EXPECT_EQ(work_.pids(), Pids{11});
+  table_.exit(11);
+  work_.track();
+  EXPECT_EQ(work_.tests, 0U);
+  EXPECT_FALSE(work_.is_over());
+}
+
 TEST_F(WorkOnATable, SparesACleanupUntilItsShellHasExited) {
   work_.terminate();
   table_.fork(kScript, 11);
@@ -208,6 +262,17 @@ TEST_F(WorkOnATable, WaitsForAProcessOfAnotherUserUnlessItIsADaemon) {
   EXPECT_TRUE(work_.is_unstoppable());
   EXPECT_FALSE(work_.is_over());
   table_.exit(11);
+  kill_until_calm();
+  EXPECT_TRUE(work_.is_over());
+}
+
+TEST_F(WorkOnATable, SparesANestedLockctlWhileAProcessCannotBeStopped) {
+  table_.fork(kScript, 11).is_lockctl = true;
+  table_.fork(11, 12).is_foreign = true;
+  table_.fork(11, 13);
+  kill_until_calm();
+  EXPECT_EQ(work_.pids(), (Pids{11, 12}));
+  table_.exit(12);
   kill_until_calm();
   EXPECT_TRUE(work_.is_over());
 }

@@ -154,7 +154,7 @@ TEST_F(ClusterKeys, TheClientAndTheServerReportAnExpiry) {
 TEST_F(ClusterKeys, EveryInterruptedCommandCanBeRepeated) {
   expect_repeatable(init(1) + " --user ann --no-install");
   for (const std::string command :
-       {"client ci", "revoke ann", "rotate start", "rotate switch", "rotate finish"})
+       {"client ci", "revoke --offline ann", "rotate start", "rotate switch", "rotate finish"})
     expect_repeatable("lockctl cluster " + command);
 }
 

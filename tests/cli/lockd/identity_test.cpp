@@ -1,6 +1,8 @@
 // Real servers that are cloned, restored from old copies, or given wrong lists and names.
 #include <csignal>
 #include <fstream>
+#include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "tests/cli/lockd/listed_servers.hpp"
 
@@ -24,6 +26,14 @@ class ServerIdentity : public ListedServers {
     program(server).signal(SIGTERM);
     ASSERT_EQ(program(server).exit_code(), 0) << program(server).output();
   }
+  bool is_without_lag(int server) const {
+    std::istringstream lines(ctl({"members", "-o", "json"}).out);
+    for (std::string line; std::getline(lines, line);) {
+      if (const auto member = nlohmann::json::parse(line); member.at("id") == server)
+        return member.at("lag") == 0 && member.at("caught_up") == true;
+    }
+    return false;
+  }
   // Restores a follower from a copy that lacks an acknowledged grant.
   void put_old_copy_back(int server) {
     ASSERT_EQ(ctl({"transfer", "1"}).code, 0);
@@ -31,7 +41,8 @@ class ServerIdentity : public ListedServers {
     fs::copy(data(server), data(9));
     start(server);
     ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
-    ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+    // A healthy server may lag a little, and the leader detects only the loss of what it has acknowledged.
+    ASSERT_TRUE(world::eventually([&] { return is_without_lag(server); }));
     lose_volume(server);
     fs::rename(data(9), data(server));
   }

@@ -228,10 +228,11 @@ TEST_P(PageOnADesktop, NamesAnInvalidScenarioInsteadOfTheEarlierPass) {
   ASSERT_THAT(read("summary.md"), StartsWith("## raftsim: pass"));
   write("all/<b>.json", "{");
   open("GITHUB_STEP_SUMMARY=step.md raftsim run all --github");
-  EXPECT_EQ(text("h1"), "raftsim no result");
-  EXPECT_THAT(text("article"), StartsWith("all/<b>.json:1:"));
+  EXPECT_EQ(text("h1"), "raftsim inconclusive");
+  EXPECT_THAT(text("article"), HasSubstr("invalid file: all/<b>.json:1:"));
   for (const auto* summary : {"summary.md", "step.md"})
-    EXPECT_THAT(read(summary), HasSubstr("\nall/<b>.json:1:"));
+    EXPECT_THAT(read(summary),
+                testing::AllOf(StartsWith("## raftsim: inconclusive"), HasSubstr(".json:1:2:")));
   EXPECT_THAT(read("log"), HasSubstr("::error file=all/<b>.json,"));
 }
 

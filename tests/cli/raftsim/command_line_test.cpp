@@ -243,7 +243,7 @@ TEST_F(CommandLine, NoFailureLeavesAnEarlierResult) {
 }
 
 TEST_F(CommandLine, AFailureKeepsTheInputs) {
-  shell("raftsim run failing.json --report r; test -s r/failure-1.json");
+  shell("raftsim run failing.json --report r; cp r/failure-1.json saved");
   const std::string inputs = "cat passing.json r/results.jsonl r/failure-1.json";
   const auto before = shell(inputs);
   for (const auto* arguments :
@@ -256,7 +256,7 @@ TEST_F(CommandLine, AFailureKeepsTheInputs) {
   EXPECT_EQ(shell(inputs), before);
   for (const auto* arguments : {"r missing -o r", "r --unknown -o r", "-o r", "-o r missing"})
     shell(std::string("raftsim report ") + arguments, 64);
-  shell("cp r/failure-1.json saved; raftsim report r -o r; cp saved r/failure-1.json");
+  shell("raftsim report r -o r; cp saved r/failure-1.json");
   shell("raftsim run r/failure-1.json --report r", 1);
 }
 
@@ -291,7 +291,8 @@ TEST_F(CommandLine, AnInvalidFileHidesNoOtherScenario) {
   EXPECT_THAT(shell("cat j"), testing::AllOf(HasSubstr(R"(tests="2" failures="0" errors="1")"),
                                              HasSubstr("invalid file: d/broken.json:1:")));
   EXPECT_THAT(shell("cat o/summary.md"), StartsWith("## raftsim: inconclusive"));
-  shell("raftsim report o", 2);
+  EXPECT_THAT(shell("raftsim report o", 2), testing::AllOf(HasSubstr("invalid file: d/broken.json:1:"),
+                                                           testing::Not(HasSubstr("--budget"))));
 }
 
 // Opening the pipe waits until raftsim reads its input.

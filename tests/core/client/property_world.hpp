@@ -177,16 +177,17 @@ class World {
   void input(const Input& what) {
     const auto effects = client_.step(clocks_.client_now(), what);
     for (const auto& send : effects.sends) {
-      RC_ASSERT(link_ && send.link == *link_);
+      RC_ASSERT(links_.contains(send.link));
       requests_.push_back(send);
     }
     for (const auto& close : effects.closes) {
-      RC_ASSERT(link_ && close.link == *link_);
-      drop_link();
+      RC_ASSERT(links_.contains(close.link));
+      drop_link(close.link);
     }
     for (const auto& connect : effects.connects) {
-      RC_ASSERT(!link_);
-      link_ = connecting_ = connect.link;
+      // One silent link may stay open beside the new one.
+      RC_ASSERT(links_.size() <= 1u && !connecting_);
+      links_.insert(connecting_.emplace(connect.link));
     }
     for (const auto& f : effects.finished) note(f);
     wake_at_ = effects.wake_at;
@@ -220,18 +221,20 @@ class World {
   }
 
   // Requests that were on the way may still arrive at some server.
-  void drop_link() {
-    for (auto& request : requests_) late_.push_back(std::move(request.request));
-    requests_.clear();
-    replies_.clear();
-    awaited_.clear();
-    link_.reset();
-    connecting_.reset();
+  void drop_link(LinkId link) {
+    for (const auto& request : requests_) {
+      if (request.link == link) late_.push_back(request.request);
+    }
+    std::erase_if(requests_, [&](const Send& send) { return send.link == link; });
+    std::erase_if(replies_, [&](const Received& reply) { return reply.link == link; });
+    std::erase_if(awaited_, [&](const auto& entry) { return entry.second.link == link; });
+    links_.erase(link);
+    if (connecting_ == link) connecting_.reset();
   }
   void lose_link() {
-    if (!link_) return;
-    const auto link = *link_;
-    drop_link();
+    if (links_.empty()) return;
+    const auto link = random_.chance(500'000) ? *links_.begin() : *links_.rbegin();
+    drop_link(link);
     input(Disconnected{link});
   }
 
@@ -386,7 +389,7 @@ class World {
   Client client_;
   lock::Machine machine_;
 
-  std::optional<LinkId> link_;
+  std::set<LinkId> links_;
   std::optional<LinkId> connecting_;
   std::deque<Send> requests_;
   std::deque<Received> replies_;

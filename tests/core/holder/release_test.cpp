@@ -58,7 +58,7 @@ TEST(ReleaseRule, EndsTheLatestEntryOfTheCallingShell) {
   TableShell shell;
   shell.add("first", kOwnEntry);
   shell.add("second", kOwnEntry);
-  shell.add("job", {.may_be_of_job = true});
+  shell.add("job", {.to_starter = Kinship::kCallingShell});
   EXPECT_EQ(shell.run().kind, ReleaseResult::Kind::sent);
   EXPECT_EQ(shell.changes, Changes{"second"});
 }
@@ -102,7 +102,7 @@ TEST(ReleaseRule, NeverTakesAnOuterEntryForOneThatIsBeingReleased) {
 TEST(ReleaseRule, KeepsARenewedEntryIfThatOfAJobMayBeMeant) {
   TableShell shell;
   shell.add("own", kOwnRenewedEntry);
-  shell.add("job", {.may_be_of_job = true});
+  shell.add("job", {.to_starter = Kinship::kCallingShell});
   EXPECT_EQ(shell.run().kind, ReleaseResult::Kind::kept);
   EXPECT_EQ(shell.changes, Changes{});
 }

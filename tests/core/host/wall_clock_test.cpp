@@ -43,6 +43,19 @@ TEST_F(WallClocks, AddAnOutageToEveryAgeButToNoLease) {
   EXPECT_THAT(status("b").holders.at(0).held_for, is_about(0s));
 }
 
+TEST_F(WallClocks, AddAnOutageToTheDurationOfARun) {
+  lock::Once call;
+  call.name = "job";
+  call.keep = 1h;
+  call.period = lock::Period{1'000, 2'000, 1'500, "1s"};
+  const auto session = open_near(1, "job");
+  const auto token = expect<lock::Granted>(sequenced(session, 1, call)).token;
+  set_clocks(kStart + 10h);
+  EXPECT_THAT(status("job").job.value().runs.at(0).duration, is_about(10h));
+  expect<lock::OnceFinished>(sequenced(session, 2, lock::FinishOnce{"job", token, 0, {}}));
+  EXPECT_THAT(status("job").job.value().runs.at(0).duration, is_about(10h));
+}
+
 TEST_F(WallClocks, KeepAnAgeThroughAMoveToAnotherGroup) {
   acquire("x");
   set_clocks(kStart + 10h);

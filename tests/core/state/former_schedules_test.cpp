@@ -1,4 +1,5 @@
 // A job whose machines disagree on its schedule.
+#include "core/api/job_health.hpp"
 #include "world.hpp"
 
 namespace lock::former_schedules {
@@ -42,6 +43,23 @@ TEST_F(FormerSchedules, AreRefusedUntilTheNewOneHasMissedAPeriod) {
   EXPECT_THAT(run(call(kHour, 13 * kDay - kHour)), refused_because("the newer schedule"));
   EXPECT_THAT(run(call(kHour, 13 * kDay + kHour)), is<Granted>());
   EXPECT_THAT(run(call(kDay, 13 * kDay + 2 * kHour)), refused_because("the newer schedule"));
+}
+
+TEST_F(FormerSchedules, MakeTheJobFailedUntilTheirCallsHaveStopped) {
+  change_schedule();
+  const auto is_ok = [&](std::int64_t now) { return health_of(world.machine.jobs().at("job"), now).is_ok(); };
+  EXPECT_TRUE(is_ok(10 * kDay + kHour));
+  EXPECT_THAT(run(call(kHour, 10 * kDay + kHour)), is<Refused>());
+  EXPECT_FALSE(is_ok(10 * kDay + 3 * kHour - 1));
+  EXPECT_TRUE(is_ok(10 * kDay + 3 * kHour));
+}
+
+TEST_F(FormerSchedules, FailTheJobForAtMostTwoPeriodsOfTheNewOne) {
+  ASSERT_THAT(run(call(kDay, 9 * kDay)), is<Granted>());
+  ASSERT_THAT(run(call(kHour, 10 * kDay)), is<Granted>());
+  ASSERT_THAT(run(call(kDay, 10 * kDay + 1)), is<Refused>());
+  ASSERT_THAT(run(call(kHour, 10 * kDay + 2 * kHour)), is<Granted>());
+  EXPECT_TRUE(health_of(world.machine.jobs().at("job"), 10 * kDay + 2 * kHour).is_ok());
 }
 
 TEST_F(FormerSchedules, StayRefusedWhileAPausedJobIsCalled) {

@@ -52,6 +52,17 @@ History everything() {
   return history;
 }
 
+TEST(BinaryHistory, RefusesAHolderWithoutATokenAsTheJsonFormatDoes) {
+  const std::string line = R"({"client":1,"key":"k","op":"status_get","args":{},"start":1,"end":2,)"
+                           R"("ret":{"state":null,"holders":[)";
+  EXPECT_FALSE(parse_json(line + "0]}}", "h").ok());
+  auto history = parse_json(line + "7]}}", "h").value();
+  StatusSeen seen;
+  seen.holders = {0};
+  history.front().ret = seen;
+  EXPECT_FALSE(parse_binary(to_binary(history), "h.bin").ok());
+}
+
 TEST(BinaryHistory, ReadsBackWhatItWrites) {
   EXPECT_EQ(parse_binary(to_binary(everything()), "h.bin").value(), everything());
   EXPECT_EQ(parse_binary(to_binary({}), "h.bin").value(), History());

@@ -18,9 +18,9 @@
 
 #include "cli/common/process.hpp"
 #include "cli/lockctl/dev/relay/cluster_relay.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 #include "cli/lockctl/process/background.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/work/process_names.hpp"
 #include "net/server/connection_budget.hpp"
 
 namespace lockctl {

@@ -46,9 +46,11 @@ kind: ConfigMap
 metadata:
   name: {{ $name }}-founded
   labels: {{- $labels | nindent 4 }}
+  {{- if .Capabilities.APIVersions.Has "batch/v1/Job" }}
   annotations:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-weight: "1"
+  {{- end }}
 data:
   file: /etc/lockd/state/founded
 {{- end }}

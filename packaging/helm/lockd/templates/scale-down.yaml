@@ -1,5 +1,7 @@
+{{- /* The output of `helm template` has no hooks; see founded.yaml. */ -}}
+{{- if .Capabilities.APIVersions.Has "batch/v1/Job" }}
 {{- $labels := include "lockd.labels" (list . "scale-down") }}
-{{- $secret := include "lockd.secret" (list . "admin") -}}
+{{- $secret := include "lockd.secret" (list . "admin") }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -37,3 +39,4 @@ spec:
         # The secret does not exist yet in the upgrade that enables cert-manager.
         - {name: tls, secret: {secretName: {{ quote $secret }}, optional: true, defaultMode: 288}}  # 0440
       {{- end }}
+{{- end }}

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "cli/lockctl/work/file_lock.hpp"
-#include "cli/lockctl/work/work.hpp"
+#include "cli/lockctl/held_work/file_lock.hpp"
+#include "cli/lockctl/held_work/work.hpp"
 
 namespace lockctl {
 

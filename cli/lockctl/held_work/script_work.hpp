@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/lockctl/work/work.hpp"
+#include "cli/lockctl/held_work/work.hpp"
 
 namespace lockctl {
 
@@ -30,6 +30,8 @@ class ScriptWork : public Work {
 
   // Returns false for a marked process that was started before the lock was requested.
   virtual bool is_under_lock(const cli::Process& process) const = 0;
+  // Returns false for an ancestor that is known to adopt no orphans.
+  virtual bool may_adopt(const cli::Process& /*ancestor*/) const { return true; }
   bool is_daemon(const cli::Process& process) const override { return process.session != script_.session; }
   std::set<pid_t> find_idle() override;
 

@@ -3,7 +3,7 @@
 
 #include <sys/types.h>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 
 namespace lockctl {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/lockctl/work/work.hpp"
+#include "cli/lockctl/held_work/work.hpp"
 #include "core/holder/command.hpp"
 #include "core/holder/verbs/options.hpp"
 
@@ -34,6 +34,7 @@ class CommandTree : public Work {
     // Children of the reaper that are unrelated to the command. A shell may have started them before it
     // executed lockctl.
     std::set<pid_t> strangers = {};
+    bool are_daemons_work = false;
   };
   // forward() requires that this process is still in the process group of lockctl.
   explicit CommandTree(Config config);
@@ -68,7 +69,9 @@ class CommandTree : public Work {
   std::vector<pid_t> candidates() const override { return cli::children_of(config_.reaper); }
   bool accepts(pid_t) const override { return true; }
   bool excludes(pid_t pid) const override { return config_.strangers.contains(pid); }
-  bool is_daemon(const cli::Process& process) const override { return process.session != config_.session; }
+  bool is_daemon(const cli::Process& process) const override {
+    return !config_.are_daemons_work && process.session != config_.session;
+  }
   bool adopts_orphans() const override { return true; }
   void before_signal(pid_t pid, int signal) override;
 

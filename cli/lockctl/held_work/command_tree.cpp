@@ -1,4 +1,4 @@
-#include "cli/lockctl/work/command_tree.hpp"
+#include "cli/lockctl/held_work/command_tree.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "cli/common/procfs.hpp"
-#include "cli/lockctl/work/process_names.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl::guard {
@@ -85,13 +85,18 @@ void CommandTree::forward(int signal, Reach reach) {
     return;
   }
   const bool is_stop = signal == SIGTERM || signal == SIGINT;
+  const bool is_reload = signal == SIGHUP || signal == SIGUSR1 || signal == SIGUSR2;
   if (is_stop) shutting_down_.clear();
   const pid_t job = command ? command->group : lockctl_group_;
   scan();
   for (const auto& process : members_by_age()) {
     const bool has_it = has_reached(process.group);
-    if (!has_it && (config_.mode == KillMode::mixed && command ? process.pid != pid : process.group != job))
-      continue;
+    const bool is_in_job =
+        config_.mode == KillMode::mixed && command ? process.pid == pid : process.group == job;
+    // A daemon takes the place of the command that has started it.
+    const bool is_successor =
+        config_.are_daemons_work && !command && is_reload && process.parent == config_.reaper;
+    if (!has_it && !is_in_job && !is_successor) continue;
     has_it ? continue_for(signal, process) : signal_and_continue(process, signal);
     if (is_stop && !is_shielded_from(signal, process.pid))
       shutting_down_.emplace(process.pid, process.started);

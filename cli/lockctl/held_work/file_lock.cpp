@@ -1,4 +1,4 @@
-#include "cli/lockctl/work/file_lock.hpp"
+#include "cli/lockctl/held_work/file_lock.hpp"
 
 #include <algorithm>
 #include <cerrno>

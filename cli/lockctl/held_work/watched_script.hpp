@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/lockctl/work/script_work.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 
 namespace lockctl {
 
@@ -34,6 +34,7 @@ class WatchedScript : public ScriptWork {
   std::vector<pid_t> roots() const override;
   bool excludes(pid_t pid) const override;
   bool is_under_lock(const cli::Process& process) const override;
+  bool may_adopt(const cli::Process& ancestor) const override;
 
   int descriptor_;
   std::vector<cli::Process> own_lineage_;  // of the `lockctl acquire`, itself first

@@ -1,11 +1,11 @@
-#include "cli/lockctl/work/file_holders.hpp"
+#include "cli/lockctl/held_work/file_holders.hpp"
 
 #include <algorithm>
 #include <iterator>
 #include <sys/socket.h>
 #include <thread>
 
-#include "cli/lockctl/work/process_names.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 
 namespace lockctl {
 

@@ -29,6 +29,8 @@ std::string command_name_of(pid_t pid);
 // Returns the text of /proc/PID/cgroup.
 std::string control_groups_of(pid_t pid);
 bool ignores_signal(pid_t pid, int signal);
+// Returns true if the signal is pending although the process has not blocked it.
+bool has_yet_to_take(pid_t pid, int signal);
 // Returns true if this user may not read the descriptors of the process.
 bool is_hidden(pid_t pid);
 // Returns text such as `411 (make), 415 (cc)`.

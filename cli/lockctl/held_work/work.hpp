@@ -23,8 +23,11 @@ class ProcessTable {
   virtual std::optional<cli::Process> find(pid_t pid) const;
   virtual std::vector<pid_t> children_of(pid_t pid, cli::Threads threads) const;
   virtual void terminate(const cli::Process& process) const;
+  virtual bool has_yet_to_take_sigterm(pid_t pid) const;
   // Requires a pid that has just been read. Pids are assigned cyclically, so it cannot have been reused.
   virtual cli::Signalled kill(pid_t pid) const;
+  // Returns true for lockctl, its guards and its renewers.
+  virtual bool keeps_a_lock(pid_t pid) const;
 };
 
 class Work {
@@ -38,6 +41,8 @@ class Work {
 
   // Looks at the processes again. The constant methods reflect the last look.
   void scan() { refresh(/*terminates=*/false); }
+  // Only follows the known processes, and so never finds that the work is over.
+  void track();
   bool is_over() const { return is_over_; }
   // Returns the processes that keep the lock, the oldest first. It is empty while is_running() makes a scan
   // unnecessary.
@@ -96,7 +101,10 @@ class Work {
   void test_candidates(std::size_t count);
   void search_some();
   void send_terms();
+  // These return true if they have reached a new process.
   bool sweep(cli::Threads threads);
+  bool send_kill(pid_t pid);
+  bool kill_keepers(const std::vector<pid_t>& keepers);
 
   const ProcessTable* table_;
   std::map<pid_t, cli::Process> members_;
@@ -107,6 +115,7 @@ class Work {
   int scans_until_search_ = 0;   // during a stop; 0 if none is planned
   base::Duration pause_ = kShortestPause;
   bool is_running_ = false;
+  bool is_starved_ = false;   // A signaled member waits for a processor.
   bool is_complete_ = false;  // The last search has missed no process.
   bool is_over_ = false;
   bool is_stopping_ = false;

@@ -1,4 +1,4 @@
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -127,6 +127,10 @@ std::string command_name_of(pid_t pid) {
 
 bool ignores_signal(pid_t pid, int signal) {
   return has_signal_in(pid, "SigIgn:", signal);
+}
+
+bool has_yet_to_take(pid_t pid, int signal) {
+  return has_signal_in(pid, "ShdPnd:", signal) && !has_signal_in(pid, "SigBlk:", signal);
 }
 
 std::string control_groups_of(pid_t pid) {

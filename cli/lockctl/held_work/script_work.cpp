@@ -1,4 +1,4 @@
-#include "cli/lockctl/work/script_work.hpp"
+#include "cli/lockctl/held_work/script_work.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -10,7 +10,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {
@@ -69,7 +69,9 @@ std::vector<pid_t> ScriptWork::candidates() const {
   const auto add_children = [&](pid_t reaper) {
     std::ranges::copy(cli::children_of(reaper, cli::Threads::first), std::back_inserter(pids));
   };
-  for (const auto& ancestor : ancestors_) add_children(ancestor.pid);
+  for (const auto& ancestor : ancestors_) {
+    if (may_adopt(ancestor)) add_children(ancestor.pid);
+  }
   if (ancestors_.empty() || ancestors_.back().pid != 1) add_children(1);
   return pids;
 }
@@ -77,9 +79,10 @@ std::vector<pid_t> ScriptWork::candidates() const {
 // The cheapest tests come first, because every process of the machine may be a candidate. A daemon matters
 // only if it can be stopped.
 bool ScriptWork::accepts(pid_t pid) const {
-  if (pid == script_.pid || (::getsid(pid) != script_.session && (!is_stopping() || ::kill(pid, 0) != 0)))
-    return false;
-  const auto process = has_mark(pid, script_) || has_lost_mark(pid) ? cli::find_process(pid) : std::nullopt;
+  const bool has_left = ::getsid(pid) != script_.session;
+  if (pid == script_.pid || (has_left && (!is_stopping() || ::kill(pid, 0) != 0))) return false;
+  if (!has_mark(pid, script_) && (has_left || !has_lost_mark(pid))) return false;
+  const auto process = cli::find_process(pid);
   return process && !is_older(*process, script_) && is_under_lock(*process);
 }
 

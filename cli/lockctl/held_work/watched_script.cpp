@@ -1,12 +1,13 @@
-#include "cli/lockctl/work/watched_script.hpp"
+#include "cli/lockctl/held_work/watched_script.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <poll.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "cli/lockctl/work/process_names.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
 
 namespace lockctl {
 
@@ -42,6 +43,12 @@ std::string WatchedScript::find_obstacle(bool must_stop) const {
 bool WatchedScript::is_under_lock(const cli::Process& process) const {
   return !is_among(script(), own_lineage_) || is_among(process, own_lineage_) ||
          is_older(own_lineage_.front(), process);
+}
+
+// The renewer is an orphan itself, and the nearest ancestor that adopts any has become its parent.
+bool WatchedScript::may_adopt(const cli::Process& ancestor) const {
+  const auto adopter = std::ranges::find(own_lineage_, ::getppid(), &cli::Process::pid);
+  return adopter == own_lineage_.end() || !is_among(ancestor, {own_lineage_.begin(), adopter});
 }
 
 void WatchedScript::mark() const {

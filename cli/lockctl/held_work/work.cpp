@@ -1,4 +1,4 @@
-#include "cli/lockctl/work/work.hpp"
+#include "cli/lockctl/held_work/work.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -8,7 +8,8 @@
 #include <unistd.h>
 #include <utility>
 
-#include "cli/lockctl/work/process_probe.hpp"
+#include "cli/lockctl/held_work/process_names.hpp"
+#include "cli/lockctl/held_work/process_probe.hpp"
 
 namespace lockctl {
 namespace {
@@ -54,6 +55,10 @@ void ProcessTable::terminate(const cli::Process& process) const {
   signal_and_continue(process, SIGTERM);
 }
 
+bool ProcessTable::has_yet_to_take_sigterm(pid_t pid) const {
+  return has_yet_to_take(pid, SIGTERM);
+}
+
 // A killed process must be scheduled once more to exit. If raising its priority is not permitted, it waits
 // for its turn.
 cli::Signalled ProcessTable::kill(pid_t pid) const {
@@ -61,6 +66,11 @@ cli::Signalled ProcessTable::kill(pid_t pid) const {
   const sched_param lowest{1};
   ::sched_setscheduler(pid, SCHED_RR, &lowest);
   return cli::Signalled::yes;
+}
+
+bool ProcessTable::keeps_a_lock(pid_t pid) const {
+  const auto name = command_name_of(pid);
+  return name == kLockctlName || name == kGuardName || name == kRenewerName || name == kRenewerWatchdogName;
 }
 
 std::vector<cli::Process> Work::members_by_age() const {
@@ -122,29 +132,41 @@ void Work::test_candidates(std::size_t count) {
   if (!found.empty()) follow(std::move(found));
 }
 
-// A process that forks and exits during the search leaves an orphan, which only the next list has. Outside a
-// stop, the last search may be so old that its pids have been reused.
+// A process that forks and exits before its test leaves an orphan, which only the next list has. A busy
+// machine always has new candidates, so only those that have exited call for a third list. Outside a stop,
+// the last search may be so old that its pids have been reused.
 void Work::search_all() {
   if (!is_stopping_) listed_.clear();
   is_complete_ = false;
   for (int listing = 0; listing < kListingsMax && !is_complete_; ++listing) {
     list_candidates();
-    is_complete_ = untested_.empty();
-    test_candidates(untested_.size());
+    const auto fresh = untested_;
+    test_candidates(fresh.size());
+    is_complete_ = std::ranges::all_of(fresh, [&](pid_t pid) { return listing > 0 && table_->find(pid); });
   }
 }
 
 void Work::search_some() {
+  if (is_starved_) return;
   if (counting_.empty() && untested_.empty() && scans_until_search_ == 0)
     scans_until_search_ = kScansBeforeSearch;
   if (scans_until_search_ > 0 && --scans_until_search_ == 0) list_candidates();
   test_candidates(kTestsPerScan);
 }
 
-void Work::refresh(bool terminates) {
+// Linux may give each session an equal share of the processor. Unless they step back, the sessions of many
+// renewers then keep the one session of their scripts from exiting. Once SIGKILL is due, no search can wait.
+void Work::track() {
   is_running_ = is_running();
-  if (is_running_ && !is_stopping_) return counting_.clear();
-  follow_known();
+  is_running_ && !is_stopping_ ? counting_.clear() : follow_known();
+  is_starved_ = is_stopping_ && !has_killed_ && std::ranges::any_of(counting_, [&](const cli::Process& one) {
+                  return table_->has_yet_to_take_sigterm(one.pid);
+                });
+}
+
+void Work::refresh(bool terminates) {
+  track();
+  if (is_running_ && !is_stopping_) return;
   if (terminates) send_terms();
   if (!is_running_ && counting_.empty()) {
     search_all();
@@ -166,6 +188,7 @@ base::Duration Work::next_pause() {
   constexpr base::Duration kLongest = std::chrono::milliseconds(200),
                            kPerMember = std::chrono::microseconds(500);
   if (is_running_ && !is_stopping_) return pause_while_running();
+  if (is_starved_) return pause_ = std::min(4 * pause_, kStuckAfter);
   pause_ = untested_.empty() ? std::min(pause_ + pause_ / 8, kLongest) : kShortestPause;
   return std::max(pause_, static_cast<base::Duration::rep>(members_.size()) * kPerMember);
 }
@@ -215,6 +238,7 @@ bool Work::sweep(cli::Threads threads) {
   }
   bool has_reached_new = false;
   std::set<pid_t> seen;
+  std::vector<pid_t> keepers;
   for (std::vector<pid_t> parents;; parents.pop_back()) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       const pid_t pid = batch[i];
@@ -223,15 +247,34 @@ bool Work::sweep(cli::Threads threads) {
         members_[pid] = *process;
         append_pids(batch, table_->children_of(pid, cli::Threads::all));
       }
-      before_signal(pid, SIGKILL);
-      const auto result = table_->kill(pid);
-      if (result == cli::Signalled::not_permitted) refused_.insert(pid);
-      if (result == cli::Signalled::yes && killed_.insert(pid).second) has_reached_new = true;
+      if (table_->keeps_a_lock(pid)) {
+        keepers.push_back(pid);
+      } else {
+        has_reached_new |= send_kill(pid);
+      }
       parents.push_back(pid);
     }
-    if (parents.empty()) return has_reached_new;
+    if (parents.empty()) break;
     batch = table_->children_of(parents.back(), threads);
   }
+  return kill_keepers(keepers) || has_reached_new;
+}
+
+bool Work::send_kill(pid_t pid) {
+  before_signal(pid, SIGKILL);
+  const auto result = table_->kill(pid);
+  if (result == cli::Signalled::not_permitted) refused_.insert(pid);
+  return result == cli::Signalled::yes && killed_.insert(pid).second;
+}
+
+// A nested lockctl must keep its own lock for a process that cannot be stopped.
+bool Work::kill_keepers(const std::vector<pid_t>& keepers) {
+  const auto still_works = [&](pid_t pid) {
+    const auto process = table_->find(pid);
+    return process && !is_daemon(*process);
+  };
+  if (keepers.empty() || std::ranges::any_of(refused_, still_works)) return false;
+  return std::ranges::count_if(keepers, [&](pid_t pid) { return send_kill(pid); }) > 0;
 }
 
 }  // namespace lockctl

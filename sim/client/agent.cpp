@@ -92,7 +92,8 @@ void Agent::spawn(std::unique_ptr<Program> program) {
 Agent* Agent::child_for(const Event& event) const {
   const bool is_of_connection = event.kind == EventKind::segment || event.kind == EventKind::reset;
   for (const auto& child : children_) {
-    if (is_of_connection ? child->links_.has(event.id) : child->machine_.epoch == event.epoch)
+    if (is_of_connection ? child->links_.has(event.id) || child->drivers_.has(event.id)
+                         : child->machine_.epoch == event.epoch)
       return child.get();
   }
   return nullptr;

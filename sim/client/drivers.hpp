@@ -29,6 +29,7 @@ class Drivers {
 
   // Passes on the effects of the agent's own client.
   void on_effects(const client::Effects& effects);
+  bool has(ConnectionNumber connection) const { return owner_of(connection) != nullptr; }
   // These return false if the connection does not belong to a driver.
   bool on_segment(ConnectionNumber connection, const std::string& bytes);
   bool on_reset(ConnectionNumber connection);

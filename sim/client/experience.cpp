@@ -167,7 +167,7 @@ void Experience::cut_off_outages(Time now) {
   }
   for (const auto& [machine, silence] : silences) {
     if (now - silence.since < kOutageMin) continue;
-    const CutOff cut{{machine, silence.since}, "lost the cluster, and the fault had not ended", false, true};
+    const CutOff cut{{machine, silence.since}, "lost the cluster, and the fault had not ended", true};
     measured_.cut_off.try_emplace("longest_unanswered", cut);
     const auto is_its = [place = machine](const Moment& wait) { return wait.place == place; };
     if (std::ranges::any_of(open_waits(now), is_its)) measured_.cut_off.try_emplace("longest_wait", cut);

@@ -79,8 +79,7 @@ struct Moment {
 // Why a figure is only a lower bound.
 struct CutOff {
   Moment since;
-  std::string what;                    // continues "client 1 at 5s "
-  bool needs_longer_timeline = false;  // The clients had finished.
+  std::string what;  // continues "client 1 at 5s "
   bool needs_end_of_fault = false;
   bool needs_longer_wait = false;  // The waiters had given up.
 };

@@ -190,6 +190,7 @@ void Files::tear(Inode& inode, const Inode::Change& change) {
 }
 
 void Files::settle(Inode& inode) {
+  if (!inode.unsynced.empty()) inode.before_power_loss = inode.content;
   for (const auto& change : std::exchange(inode.unsynced, {})) {
     const bool lost = is_lost();
     const bool torn = draws_.chance(faults_.torn, FaultSite::torn) || troubles_.torn.hit();

@@ -37,9 +37,10 @@ class Files final : public store::Files {
     std::string content;
     std::string synced;
     std::vector<Change> unsynced;
+    std::string before_power_loss;                                     // the `content` at the last one
     std::vector<std::pair<std::uint64_t, std::uint64_t>> last_synced;  // offset, length: may not rot yet
     std::uint64_t number = 0;
-    std::vector<std::uint64_t> rotten;                                 // where, of `synced`
+    std::vector<std::uint64_t> rotten;  // where, of `synced`
   };
   using File = std::shared_ptr<Inode>;
 

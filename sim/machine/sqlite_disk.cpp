@@ -66,6 +66,26 @@ std::uint64_t bytes_with(const PersistedState& kept, const std::vector<raft::Wri
   return bytes;
 }
 
+// Returns true after the one torn write that the store cannot tell from corruption (core/store/README.md): a
+// frame header has its salts, but the page number and commit size of an earlier WAL.
+bool has_torn_frame_header(Files& files) {
+  constexpr std::size_t kWalHeaderBytes = 32, kFrameBytes = 1024 + 24, kFirstPart = 8, kSecondPart = 16;
+  files.spare(true);
+  const auto wal = files.open(store::wal_path(kFolder), false);
+  files.spare(false);
+  if (!wal) return false;
+  const std::string_view kept = wal->content, written = wal->before_power_loss;
+  for (auto at = kWalHeaderBytes; at + kFrameBytes <= std::min(kept.size(), written.size());
+       at += kFrameBytes) {
+    const auto first = kept.substr(at, kFirstPart);
+    if ((at + kFirstPart) % kSectorBytes == 0 && first != written.substr(at, kFirstPart) &&
+        first.find_first_not_of('\0') != std::string_view::npos &&
+        kept.substr(at + kFirstPart, kSecondPart) == written.substr(at + kFirstPart, kSecondPart))
+      return true;
+  }
+  return false;
+}
+
 // A data directory of a version before 0.5.0 lacks this file, so the next start has to create it.
 void remove_empty_wal(Files& files) {
   const auto path = store::wal_path(kFolder);
@@ -210,7 +230,8 @@ base::Variant<Recovered, store::Failure> SqliteDisk::open() {
     if (!files_->is_on()) return store::Failure{store::Fault::disk, "power failure"};
     // Nothing but rot makes a store what it must not be.
     const bool too_new = failure->fault == store::Fault::identity && newest_ < base::kLevelNewest;
-    if (failure->fault != store::Fault::disk && !too_new && !is_rotten()) flaw_ = failure->message;
+    if (failure->fault != store::Fault::disk && !too_new && !is_rotten() && !has_torn_frame_header(*files_))
+      flaw_ = failure->message;
     return std::move(*failure);
   }
   store_ = base::get<std::unique_ptr<store::Store>>(std::move(opened));

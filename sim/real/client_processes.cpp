@@ -4,7 +4,6 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <csignal>
 #include <filesystem>
 #include <sstream>
 #include <unistd.h>
@@ -32,6 +31,13 @@ exit "$2")";
 std::string decimal_seconds(sim::Duration time) {
   const auto micros = std::chrono::ceil<std::chrono::microseconds>(time).count();
   return std::to_string(micros / 1'000'000) + "." + std::to_string(1'000'000 + micros % 1'000'000).substr(1);
+}
+
+std::vector<std::string> read_names(std::istream& fields, const sim::ScriptCall& call) {
+  std::vector<std::string> names;
+  fields >> std::ws;
+  for (std::string name; std::getline(fields, name, ',');) names.push_back(call.settings.full_name(name));
+  return names;
 }
 
 }  // namespace
@@ -101,9 +107,12 @@ std::map<std::string, std::string> ClientProcesses::variables_of(Place place) co
   return variables;
 }
 
+// `acquire` prints its token, and then its names if it has chosen them.
 void ClientProcesses::Call::on_output(const std::string& line) {
-  if (const auto printed = base::parse_integer<std::uint64_t>(line.substr(0, line.find(' '))))
-    token = lock::Token(*printed);
+  std::istringstream fields(line);
+  if (!script.is_acquire() || !(fields >> grant.token.value)) return;
+  grant.names = read_names(fields, script);
+  if (grant.names.empty()) grant.names = script.names();
 }
 
 class ClientProcesses::Shell : public sim::ScriptShell {
@@ -124,7 +133,9 @@ class ClientProcesses::Shell : public sim::ScriptShell {
     running_ = owner_.calls_[++owner_.last_call_] = running;
     start(*running, request);
     co_await agent.until_true(running->is_over);
-    co_return Result{running->code.value(), running->code == 0 ? running->token : lock::Token()};
+    Result result{running->code.value()};
+    if (result.code == 0) result.grant = running->grant;
+    co_return result;
   }
 
   std::optional<Stop> stop() override { return end_; }
@@ -146,7 +157,6 @@ class ClientProcesses::Shell : public sim::ScriptShell {
     if (process_) {
       // The first word is the program.
       if (const auto at = request.call.pid_argument) words.at(*at + 1) += std::to_string(process_->pid());
-      call.shell = &*process_;
       return process_->run(words, variables);
     }
     variables.merge(owner_.variables_of(place_));
@@ -232,14 +242,13 @@ void ClientProcesses::on_report(const std::string& line) {
 void ClientProcesses::on_work_start(Call& call, std::istream& fields) {
   sim::CallObserver::Start start;
   std::string period;
-  fields >> start.token.value >> start.attempt >> period >> std::ws;
-  for (std::string name; std::getline(fields, name, ',');)
-    start.names.push_back(call.script.settings.full_name(name));
+  fields >> start.token.value >> start.attempt >> period;
+  start.names = read_names(fields, call.script);
   if (const auto named =
           client::named_period(client::Schedule::parse("1s", client::utc_zone()).value(), period))
     start.period = (named->begins - alignment_.shift) * 1000;
   run_.count("commands_run");
-  call.observer.on_work_start(std::move(start), run_.queue.now());
+  call.observer.on_work_start(start, run_.queue.now());
 }
 
 std::optional<Place> ClientProcesses::owner_of_socket(std::uint64_t inode) const {
@@ -267,12 +276,7 @@ void ClientProcesses::set_wall_offset(Place place, sim::Duration offset) {
 }
 
 void ClientProcesses::set_paused(Place place, bool is_paused) {
-  for (const auto& [number, weak] : calls_) {
-    const auto its = weak.lock();
-    if (!its || its->agent.place() != place) continue;
-    const int signal = is_paused ? SIGSTOP : SIGCONT;
-    its->process ? its->process->signal(signal) : its->shell->signal_command(signal);
-  }
+  if (used_.contains(place)) is_paused ? void(stop_marked(home_of(place))) : continue_marked(home_of(place));
 }
 
 }  // namespace real

@@ -41,7 +41,6 @@ class ClientProcesses : public sim::ShellStarter {
   void crash_all();
   // Only a test build of lockctl follows it.
   void set_wall_offset(Place place, sim::Duration offset);
-  // This stops lockctl alone, as in the simulator.
   void set_paused(Place place, bool is_paused);
 
  private:
@@ -51,11 +50,10 @@ class ClientProcesses : public sim::ShellStarter {
     sim::Agent& agent;
     const sim::ScriptCall& script;
     sim::CallObserver& observer;
-    std::unique_ptr<Process> process = {};  // Either this or `shell` runs it.
-    ShellProcess* shell = nullptr;
+    std::unique_ptr<Process> process = {};  // null if the script's shell runs it
     std::optional<int> code = {};
-    lock::Token token = {};
-    bool is_over = false;  // All reports of its work have been handled.
+    sim::CallObserver::Start grant = {};  // of `acquire`
+    bool is_over = false;                 // All reports of its work have been handled.
 
     void on_output(const std::string& line);
   };

@@ -62,7 +62,7 @@ void LogMonitor::on_lock_event(Place place, const LogEvent& event) {
   const lock::Token token(event.token);
   const auto owner = clients_.sessions.find(lock::SessionId(event.session));
   if (name == "lock_granted" && owner == clients_.sessions.end()) {
-    clients_.scripts.on_grant(event.lock, token);
+    clients_.scripts.holds().on_grant(event.lock, token, now_());
     clients_.granting_server = place;
     return external_holds_.on_grant({event.lock, event.token}, {place, event.session, now_()});
   }
@@ -70,7 +70,7 @@ void LogMonitor::on_lock_event(Place place, const LogEvent& event) {
   auto client = owner == clients_.sessions.end() ? external_holds_.client_of_session(event.session)
                                                  : std::optional(owner->second);
   if (name == "hold_ended") {
-    clients_.scripts.on_hold_end(event.lock, token);
+    clients_.scripts.holds().on_end(event.lock, token, now_());
     if (const auto holder = external_holds_.on_end({event.lock, event.token}, has_expired, now_()))
       client = holder;
   }

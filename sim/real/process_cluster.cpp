@@ -73,22 +73,23 @@ bool ProcessCluster::install(Place place, const sim::InstalledProgram& program) 
 
 void ProcessCluster::pause(Place place) {
   if (!pauses_.is_paused(place) && place < machines()) servers_.pause(place);
-  if (place >= machines()) hooks_.set_paused(place, true);
+  if (place >= machines()) {
+    clients_.at(place).world().scripts.on_pause(place, run_.queue.now());
+    hooks_.set_paused(place, true);
+  }
   pauses_.begin(place);
 }
 
-void ProcessCluster::suspend(Place place) {
-  if (place >= machines()) clients_.at(place).world().scripts.on_suspend(place, run_.queue.now());
-  pause(place);
-}
-
 void ProcessCluster::resume(Place place) {
-  if (place >= machines()) clients_.at(place).world().scripts.on_resume(place, run_.queue.now());
   auto events = pauses_.end(place);
   if (!events) return;
   log("end of the pause of " + sim::Faults::name_of(place, machines()));
-  if (place < machines()) servers_.resume(place);
-  if (place >= machines()) hooks_.set_paused(place, false);
+  if (place < machines()) {
+    servers_.resume(place);
+  } else {
+    clients_.at(place).world().scripts.on_resume(place, run_.queue.now());
+    hooks_.set_paused(place, false);
+  }
   for (auto& event : *events) run_.queue.push(run_.queue.now(), std::move(event));
 }
 

@@ -65,7 +65,6 @@ class ProcessCluster : public sim::Stage, public sim::Site {
   void restart(Place place) override;
   bool install(Place place, const sim::InstalledProgram& program) override;
   void pause(Place place) override;
-  void suspend(Place place) override;
   void resume(Place place) override;
   void jump(Place place, sim::Duration by) override;
   void jump_wall(Place place, sim::Duration by) override;

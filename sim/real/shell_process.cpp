@@ -1,8 +1,6 @@
 #include "sim/real/shell_process.hpp"
 
-#include <csignal>
 #include <fcntl.h>
-#include <fstream>
 #include <stdexcept>
 #include <string_view>
 #include <sys/stat.h>
@@ -59,12 +57,6 @@ void ShellProcess::run(const std::vector<std::string>& words,
   for (const auto& [name, value] : variables) line += name + "=" + shell_word(value) + " ";
   for (const auto& word : words) line += shell_word(word) + " ";
   send(line + "; echo \"" + std::string(kCommandEnded) + "$?\"\n");
-}
-
-void ShellProcess::signal_command(int number) const {
-  const auto shell = std::to_string(pid());
-  std::ifstream children("/proc/" + shell + "/task/" + shell + "/children");
-  for (pid_t child = 0; children >> child;) ::kill(child, number);
 }
 
 void ShellProcess::exit(int code) {

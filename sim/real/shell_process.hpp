@@ -31,7 +31,6 @@ class ShellProcess {
   pid_t pid() const { return process_->pid(); }
   // The command also gets these variables.
   void run(const std::vector<std::string>& words, const std::map<std::string, std::string>& variables);
-  void signal_command(int number) const;
   void exit(int code);
 
  private:

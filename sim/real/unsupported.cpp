@@ -156,25 +156,14 @@ void look_at_scripts(const sim::Scenario& scenario, bool skewed, List& list) {
   if (!scenario.has_scripts()) return;
   if (scenario.checks.availability_min_ppm)
     list.never("checks.availability_min", "lockctl does not report each request");
-  bool has_flock = false, has_renewed_acquire = false;
   for (std::size_t i = 0; i < scenario.workload.size(); ++i) {
     const auto& tuning = scenario.workload[i].tuning;
     if (!tuning.script) continue;
     if (may_be(tuning.clock_error_ns) && !skewed)
       list.never("workload[" + std::to_string(i) + "].clock_error", kNeedsTestBuild);
-    for (const auto* call : tuning.script->calls()) {
-      has_flock = has_flock || base::holds_alternative<holder::FlockArguments>(call->call);
-      has_renewed_acquire = has_renewed_acquire || call->renewed_acquire() != nullptr;
-    }
   }
   for (const auto& step : scenario.timeline) {
     const auto selector = step.select.selector;
-    const bool hits_client = may_select(scenario, step.select, script_places(scenario));
-    const bool stops = base::holds_alternative<sim::Pause>(step.action) ||
-                       base::holds_alternative<sim::Suspend>(step.action);
-    if (stops && hits_client && has_flock) list.never(step.path, "does not stop the renewer of `flock`");
-    if (stops && hits_client && has_renewed_acquire)
-      list.never(step.path, "does not stop the renewer of `acquire`");
     const auto* when = base::get_if<sim::When>(&step.trigger);
     if (when != nullptr && when->event != "lock_granted" &&
         (selector == Selector::event_client || when->where.contains("client")))

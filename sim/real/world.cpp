@@ -14,6 +14,7 @@
 #include "sim/world/checks/convergence.hpp"
 #include "sim/world/checks/expected_figures.hpp"
 #include "sim/world/checks/final_checks.hpp"
+#include "sim/world/checks/final_requests.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/liveness.hpp"
 #include "sim/world/faults/step_review.hpp"
@@ -61,7 +62,10 @@ class World {
   void wait(sim::Duration timeout);
   void handle(sim::Event event);
   void handle_global(const sim::Event& event);
-  std::vector<Place> core() const;
+  sim::Health health() const;
+  std::vector<Place> core() const { return sim::connected_core(monitor_.membership(), health()); }
+  void guarded(const std::function<void()>& part, sim::RunResult& result);
+  void send_final_requests();
   void report(std::optional<sim::Violation> found);
   void finish();
   void check_recorded_calls();
@@ -94,6 +98,7 @@ class World {
   ClientProcesses processes_;
   Copies copies_;
   bool over_ = false;
+  bool has_sent_final_requests_ = false;
   std::uint64_t recorded_calls_ = 0;
   std::vector<std::string> unjudged_;  // the checks without input
 };
@@ -127,7 +132,8 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                     .unsettled = [] { return std::vector<std::string>(); },
                     .tell = [this](const std::string& text) { run_.log(text); },
                     .on_calm = [] {},
-                    .can_decide = [] { return true; }}),
+                    .can_decide = [] { return true; },
+                    .has_majority = [this] { return sim::has_majority(monitor_.membership(), health()); }}),
       fault_checks_(scenario.machines(), scenario.clients, view_of_faults()),
       processes_(io_, run_, network_, records_, options.programs.lockctl, options.folder,
                  [this] { return now(); }),
@@ -169,27 +175,42 @@ void World::on_log(Place server, const LogEvent& event) {
   fault_checks_.check_log(server, event, now());
 }
 
-sim::RunResult World::run() {
-  sim::RunResult result;
+void World::guarded(const std::function<void()>& part, sim::RunResult& result) {
   try {
-    start();
-    play();
-    check_outcome();
-    finish();
+    part();
   } catch (const base::CheckFailed& failed) {
     run_.status.fail({"core_check", failed.what()});
   } catch (const HarnessError& error) {
     run_.status.set_inconclusive(std::string("a fault did not hold: ") + error.what());
     result.is_error = true;
   }
+}
+
+sim::RunResult World::run() {
+  sim::RunResult result;
+  guarded([this] { start(), play(), check_outcome(), finish(); }, result);
   add_figures(result);
   sim::summarize(run_, result);
-  if (result.is_error) result.violation.reset();
   result.operations += recorded_calls_;
   result.seed = seed_;
   result.history = history_.text();
+  guarded([this] { send_final_requests(); }, result);
+  result.violation = result.is_error ? std::nullopt : run_.status.violation();
+  result.inconclusive = run_.status.inconclusive();
   result.keys = std::move(surroundings_.keys);
   return result;
+}
+
+// They come after the figures, which they must not change.
+void World::send_final_requests() {
+  if (!is_running()) return;
+  faults_.finish(/*heals=*/false);
+  const auto must_serve = [this](Place server) {
+    return network_.longest_delay() == sim::Duration(0) && std::ranges::count(core(), server) > 0;
+  };
+  clients_.start_beside_operator(sim::make_final_requests(run_, must_serve, has_sent_final_requests_),
+                                 run_.streams);
+  while (is_running() && !has_sent_final_requests_) turn();
 }
 
 void World::play() {
@@ -350,7 +371,7 @@ void World::handle_global(const sim::Event& event) {
 }
 
 // A member without a machine counts as failed.
-std::vector<Place> World::core() const {
+sim::Health World::health() const {
   sim::Health health;
   health.place = [&](raft::NodeId id) { return servers_.place_of(id.value).value_or(sim::kNobody); };
   health.works = [&](Place place) {
@@ -359,7 +380,7 @@ std::vector<Place> World::core() const {
   health.hears = [&](Place from, Place to) {
     return from != sim::kNobody && to != sim::kNobody && network_.carries(from, to);
   };
-  return sim::connected_core(monitor_.membership(), health);
+  return health;
 }
 
 void World::report(std::optional<sim::Violation> found) {
@@ -372,6 +393,7 @@ void World::finish() {
   check_recorded_calls();
   if (!status.failed() && !status.inconclusive()) {
     report(convergence_.judge());
+    if (over_) report(convergence_.find_stuck());
     report(sim::judge_availability(run_.scenario, surroundings_.experience));
     if (checks.each_once) report(store_.check_each_once());
     if (checks.each_once) report(store_.violation());
@@ -421,8 +443,8 @@ void World::add_figures(sim::RunResult& result) {
   });
   result.figures = measured.values;
   if (has_only_copies(scenario) && !monitor_.external_holds().empty())
-    measured.cut_off["leases_lost"] = {
-        {copy_places(scenario).front(), now()}, "had a lease that had not ended", true};
+    measured.cut_off["leases_lost"] = {{copy_places(scenario).front(), now()},
+                                       "had a lease that had not ended"};
   if (!run_.status.failed()) sim::check_overlaps(run_, surroundings_);
   if (run_.status.failed() || run_.status.inconclusive()) return;
   std::erase_if(scenario.bounds, [&](const sim::Bound& bound) { return !is_measured(scenario, bound); });

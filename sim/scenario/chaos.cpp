@@ -33,7 +33,7 @@ class Inventor {
   }
   std::int64_t draw_time() { return random_.between(length_ / 50, length_ * 9 / 10); }
 
-  // No lock can keep the work of a suspended machine from overlapping, so that would hide other violations.
+  // No lock can keep the work of a paused machine from overlapping, so that would hide other violations.
   bool checks_overlaps() const {
     return scenario_.checks.overlap && std::ranges::any_of(scenario_.workload, [](const Workload& load) {
              return static_cast<bool>(load.tuning.script);
@@ -51,10 +51,10 @@ class Inventor {
 
   void add_fault(ordered_json step, const std::string& target, std::int64_t duration) {
     const bool is_client = target.find("client") != std::string::npos;
-    const std::string action =
+    std::string action =
         one_of({"crash", "crash", "partition", "partition", "pause", "suspend", "reset_connections", "disk"});
+    if ((action == "pause" || action == "suspend") && is_client && checks_overlaps()) action = "partition";
     step["do"] = action == "disk" && is_client ? "reset_connections" : action;
-    if (action == "suspend" && is_client && checks_overlaps()) step["do"] = "pause";
     step["select"] = target;
     if (step["do"] != "reset_connections") step["for"] = text_of(duration);
     if (step["do"] == "disk") step["how"] = one_of({"slow", "full"});

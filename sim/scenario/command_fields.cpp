@@ -35,11 +35,8 @@ void read_start(const Field& field, Script& script) {
 
 bool ends_by_itself(const Workload& entry) {
   const auto& script = entry.tuning.script;
-  const auto detaches = [](const ScriptCall* one) {
-    return base::holds_alternative<holder::DetachedAcquire>(one->call);
-  };
   return script && !script->recurs() && !script->is_service() && entry.tuning.begin == Time(0) &&
-         std::ranges::none_of(script->calls(), detaches);
+         std::ranges::none_of(script->calls(), &ScriptCall::is_acquire);
 }
 
 }  // namespace
@@ -121,7 +118,7 @@ void read_command_entry(const Field& field, const Calendar& calendar, Workload& 
 }
 
 void set_run_length(const Field& root, Scenario& scenario) {
-  constexpr Duration kScriptOvertime = std::chrono::hours(1), kOvertimeAfterLimit = std::chrono::seconds(30);
+  constexpr Duration kOvertimeMax = std::chrono::days(1);
   // A wait that outlasts its limit violates it, so no more is needed to decide that.
   for (const auto& bound : scenario.bounds) {
     const auto* figure = find_figure(bound.name);
@@ -129,13 +126,11 @@ void set_run_length(const Field& root, Scenario& scenario) {
     scenario.overtime =
         std::max<Duration>(scenario.overtime, lock::Millis(*bound.most) + std::chrono::seconds(1));
   }
-  scenario.overtime = scenario.has_scripts() ? kScriptOvertime : std::min(scenario.overtime, kScriptOvertime);
-  if (const auto limits = root.find("limits"); limits && limits->find("sim")) {
-    scenario.overtime =
-        std::min(scenario.overtime, scenario.final_heal() ? Duration(0) : kOvertimeAfterLimit);
-    return;
-  }
-  // The clients then finish in the overtime, and nothing happens afterwards.
+  scenario.overtime = std::min(scenario.overtime, kOvertimeMax);
+  if (const auto limits = root.find("limits"); limits && limits->find("sim")) return;
+  scenario.awaits_lines = !scenario.final_heal() && !scenario.checks.converge_within &&
+                          scenario.calm == Duration(0) && scenario.idle == Duration(0);
+  // Nothing happens after these clients have finished.
   if (scenario.timeline.empty() && std::ranges::all_of(scenario.workload, ends_by_itself) &&
       !scenario.checks.converge_within)
     scenario.sim_limit = std::chrono::seconds(1) + scenario.calm;

@@ -152,10 +152,11 @@ void read_expect(const Field& field, Scenario& scenario) {
     if (name == kOverlaps) scenario.checks.overlap = false;
   }
   if (const auto check = field.find("fail")) {
-    scenario.expect_fail = check->name(
-        "check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store", "each_once",
-                  "converge_within", "progress", "availability_min", "store_recovered", "commands",
-                  "core_check", "access", "redis", "harm_explained", "overlap"});
+    scenario.expect_fail =
+        check->name("check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
+                              "each_once", "converge_within", "progress", "availability_min",
+                              "store_recovered", "commands", "core_check", "access", "redis",
+                              "harm_explained", "overlap", "stuck_command", "final_requests"});
   }
 }
 

@@ -16,7 +16,8 @@ class LineBuilder {
   std::string line() && {
     constexpr void (LineBuilder::*kCalls[])() = {&LineBuilder::add_run,     &LineBuilder::add_run,
                                                  &LineBuilder::add_once,    &LineBuilder::add_flock,
-                                                 &LineBuilder::add_acquire, &LineBuilder::add_script};
+                                                 &LineBuilder::add_acquire, &LineBuilder::add_script,
+                                                 &LineBuilder::add_status,  &LineBuilder::add_owner};
     (this->*kCalls[random_.below(std::size(kCalls))])();
     return std::move(line_);
   }
@@ -35,15 +36,49 @@ class LineBuilder {
 
   void add_run() {
     add_lockctl();
-    if (random_.below(4) == 3) {
+    const auto kind = random_.below(5);
+    if (kind == 4) {
+      line_ += " run";
+      add_lease_and_wait();
+      add({" chaos/lock,chaos/other --", " chaos/other,chaos/lock --", " --any chaos/lock,chaos/other --"});
+      return add_work();
+    }
+    if (kind == 3) {
       add({" elect -t 1s", " elect -t 5s"});
     } else {
       line_ += " run";
       add_lease_and_wait();
       add({"", "", " -s", " --status", " --status", " --max-hold 1500ms", " -k 100ms"});
     }
-    line_ += " chaos/lock --";
+    add({" chaos/lock --", " chaos/lock --", " chaos/other --"});
     add_work();
+  }
+
+  void add_names() { add({" chaos/lock", " chaos/lock", " chaos/lock,chaos/other"}); }
+
+  // Each write has the token of a hold, which may have ended.
+  void add_status_calls() {
+    add({"", "; lockctl status chaos/lock", "; lockctl --timeout 1s status chaos/lock --set done -t 1s"});
+  }
+
+  void add_status() {
+    add_lockctl();
+    add({" status chaos/lock; lockctl status chaos/other",
+         " status chaos/other --set done -t 1s; lockctl status chaos/other",
+         " status chaos/other --clear; lockctl status chaos/lock",
+         " release chaos/lock; lockctl status chaos/lock"});
+  }
+
+  // All such lines share one owner, so they re-acquire each other's holds.
+  void add_owner() {
+    add_lockctl();
+    line_ += " acquire --owner chaos";
+    add_lease_and_wait();
+    line_ += " chaos/lock || exit; lockctl";
+    add({" acquire --owner chaos -t 2s -n chaos/lock &&", " run --owner chaos -t 2s -w 1s chaos/lock --"});
+    add_work();
+    add_status_calls();
+    line_ += "; lockctl release --owner chaos chaos/lock";
   }
 
   void add_once() {
@@ -68,8 +103,10 @@ class LineBuilder {
     add_lockctl();
     line_ += " acquire";
     add_lease_and_wait();
-    line_ += " chaos/lock) || exit;";
+    add_names();
+    line_ += ") || exit;";
     add_work();
+    add_status_calls();
     line_ += "; lockctl release chaos/lock --token $token";
   }
 
@@ -80,9 +117,11 @@ class LineBuilder {
     add({" --max-hold 1500ms", " --max-hold 5s", " --while-pid $$ -t 1s", " --while-pid $$ -t 5s",
          " --while-pid $$ -t 2s --on-lost warn", " --while-pid $$ --max-hold 3s"});
     add_wait();
-    line_ += " chaos/lock || exit;";
+    add({" chaos/lock", " chaos/lock", " chaos/lock,chaos/other", " --any chaos/lock,chaos/other"});
+    line_ += " || exit;";
     add({"", " trap 'lockctl release chaos/lock' EXIT;", " trap 'lockctl release chaos/lock' EXIT;"});
     add_work();
+    add_status_calls();
     add({"", "", "; lockctl release chaos/lock; sleep 0.2"});
   }
 

@@ -79,9 +79,10 @@ void read_seeds(const Field& field, Scenario& scenario) {
 }
 
 void read_cluster(const Field& field, Scenario& scenario) {
-  field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones",
-              "cpu", "program", "hold_level", "old_log", "safe_start", "peer_cpu", "peer_cpu_per_kib",
-              "loops", "groups", "clock_tokens", "config"});
+  field.only({"servers",          "joiners",    "clients", "priorities",   "store",
+              "tuning",           "limits",     "start",   "zones",        "cpu",
+              "program",          "hold_level", "old_log", "safe_start",   "peer_cpu",
+              "peer_cpu_per_kib", "loops",      "groups",  "clock_tokens", "config"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
@@ -288,10 +289,6 @@ std::optional<Time> Scenario::final_heal() const {
       healed = std::max(healed.value_or(Time(0)), Time(at->time_ns.greatest()));
   }
   return healed >= last_start && healed > Time(0) ? healed : std::nullopt;
-}
-
-bool Scenario::calms_down() const {
-  return final_heal() || checks.converge_within || calm > Duration(0) || idle > Duration(0);
 }
 
 Time Scenario::timeline_ends() const {

@@ -228,7 +228,8 @@ struct Scenario {
   Coverage require;
   Coverage require_per_seed;
   Duration sim_limit = std::chrono::seconds(120);
-  Duration overtime{0};          // after sim_limit, in which the clients may finish what they have begun
+  Duration overtime{0};       // The clients get this long to show whether they meet the limits of `expect`.
+  bool awaits_lines = false;  // The timeline lasts until the command lines that start once have exited.
   Duration start_offset_max{0};  // of the command lines
   std::uint64_t events_limit = 50'000'000;
   std::optional<Duration> wall_limit;  // of one seed
@@ -249,8 +250,6 @@ struct Scenario {
   bool runs_script(Place place) const;
   // Returns the time of the `heal` that ends the timeline: the last one, if no timed step follows it.
   std::optional<Time> final_heal() const;
-  // Returns true if steps and disk errors cease with the timeline. Otherwise they last as long as the work.
-  bool calms_down() const;
   // That the programs take for their locks and records, in their order.
   std::vector<std::string> names() const;
   bool has_mistake(Mistake::How how) const;

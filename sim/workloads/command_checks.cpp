@@ -39,7 +39,8 @@ void CommandChecks::on_key_erased(Agent& agent, const std::string& key, lock::To
 
 void CommandChecks::on_max_hold(const GuardedCommand& command) {
   // Tight limits may shorten the delay.
-  if (command.lock_delay > Duration(0) && !world_.has_tight_limits) delaying_.push_back(command);
+  if (command.lock_delay > Duration(0) && !world_.has_tight_limits && !command.processes->was_delayed())
+    delaying_.push_back(command);
 }
 
 void CommandChecks::check_lock_delays(Agent& agent, const GuardedCommand& command) {
@@ -58,7 +59,7 @@ void CommandChecks::check_lock_delays(Agent& agent, const GuardedCommand& comman
 void CommandChecks::on_start(Agent& agent, const GuardedCommand& command) {
   check_lock_delays(agent, command);
   for (const auto& other : running()) {
-    if (may_overlap(command, other)) continue;
+    if (may_overlap(command, other) || other.processes->was_delayed()) continue;
     const bool is_unattended =
         other.processes->is_abandoned() || (world_.is_stopped && world_.is_stopped(other.place));
     if (is_unattended && other.processes->depended_on_lockctl()) continue;
@@ -75,7 +76,7 @@ void CommandChecks::on_end(Agent& agent, const GuardedCommand& command) {
                       "command_not_stopped: lockctl has left " + describe_command(command) + " running");
   const auto broken = broken_at_.find(command.token);
   if (command.is_key || broken == broken_at_.end() || processes.depended_on_lockctl()) return;
-  if (!world_.has_safe_leases) return;
+  if (!world_.has_safe_leases || processes.was_delayed()) return;
   // Every renewal after the break reports it, so at most one lease remains.
   const auto lease = std::max(command.ttl, world_.lease_min);
   if (processes.ended_at() <= std::max(broken->second, command.started_at) + lease) return;

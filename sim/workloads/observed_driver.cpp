@@ -61,6 +61,7 @@ void ObservedDriver::record(CallLog::Call* call, const client::Finished& finishe
   call->outcome = finished.outcome;
   call->ended = agent_.world_now();
   call->ended_locally = agent_.loop().now();
+  call->session = finished.session;
   call->has_sequence = bool(finished.sequence);
   if (!holder::reply_as<lock::Granted>(finished.outcome)) return;
   ++log_.grants;

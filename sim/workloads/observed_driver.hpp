@@ -23,6 +23,7 @@ struct CallLog {
     std::optional<client::Outcome> outcome = {};
     Time ended = {};
     Instant ended_locally = {};
+    lock::SessionId session = {};
     bool has_sequence = false;  // It was sent in a session whose id the client knew.
 
     bool is_unanswered() const { return outcome && !holder::has_reply(*outcome); }

@@ -70,16 +70,19 @@ std::optional<BrokenPromise> check_job_outcome(const Attempt& attempt, const Cal
 }
 
 // A release without a reply is a harm of its own.
-std::optional<BrokenPromise> check_release(const lock::Granted& granted, const CallLog& calls,
-                                           bool has_ended) {
+std::optional<BrokenPromise> check_release(const holder::Grant& grant, const CallLog& calls, bool has_ended) {
+  const auto& granted = grant.granted;
   if (has_ended) return std::nullopt;
   if (!calls.last<lock::Leave>() && !calls.last<lock::Release>() && !calls.last<lock::FinishOnce>())
     return BrokenPromise{"hold_left",
                          "has not tried to release token " + std::to_string(granted.token.value)};
   // An entry can end while its hold continues.
   const bool may_have_ended = granted.entries > 1 || granted.existing || granted.ends_by;
+  // A client that has lost its session, as with a revoked access key, cannot name the entry any more.
+  const auto* leave = calls.last<lock::Leave>();
   const bool is_denied =
-      calls.reply<lock::Leave, lock::NotHeld>() || calls.reply<lock::FinishOnce, lock::StaleToken>();
+      (leave != nullptr && leave->reply<lock::NotHeld>() && leave->session == grant.entry.session) ||
+      calls.reply<lock::FinishOnce, lock::StaleToken>();
   if (!is_denied || may_have_ended) return std::nullopt;
   return BrokenPromise{"hold_left", "is told that it does not have token " +
                                         std::to_string(granted.token.value) +

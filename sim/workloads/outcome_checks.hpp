@@ -19,7 +19,6 @@ std::optional<BrokenPromise> check_job_outcome(const Attempt& attempt, const Cal
                                                const holder::JobResult& result);
 // Requires that lockctl has received a grant which it has neither kept nor left to expire. `has_ended` means
 // that the servers have ended the hold, and not because lockctl closed its session.
-std::optional<BrokenPromise> check_release(const lock::Granted& granted, const CallLog& calls,
-                                           bool has_ended);
+std::optional<BrokenPromise> check_release(const holder::Grant& grant, const CallLog& calls, bool has_ended);
 
 }  // namespace sim

@@ -105,7 +105,8 @@ void ProcessChecks::check_cleanup(const Attempt& attempt) const {
   // A hold at its maximum time is left to expire, and one of an expired session has gone with it.
   if (end && (end->session_expired || (end->over_max && granted.ends_by))) return;
   const bool has_ended = HolderChecks::of(agent_.world()).has_ended_before_close(granted.token);
-  if (const auto broken = check_release(granted, calls_, has_ended)) fail(broken->name, broken->what);
+  if (const auto broken = check_release(attempt.acquired->grant, calls_, has_ended))
+    fail(broken->name, broken->what);
   check_time_given(calls_.last<lock::SetStatus>(), settings_.timeout);
   check_time_given(calls_.last<lock::FinishOnce>(), std::max(settings_.timeout, ttl_));
   if (!end || !end->lost) check_time_given(calls_.last<lock::Leave>(), promised::kReleaseTimeout);

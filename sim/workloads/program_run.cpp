@@ -35,19 +35,22 @@ class LibraryClient {
   LibraryClient(Agent& agent, LibraryUse use)
       : agent_(agent),
         use_(std::move(use)),
-        driver_(agent.drivers().attach()),
+        driver_(std::make_unique<ObservedDriver>(agent, calls_, /*refuses_claims=*/false)),
         locks_(*driver_, agent.loop(), agent.session_ttl()),
         cancel_timer_(agent.loop().make_timer()) {}
 
   // Requires that no earlier lock is held.
   Task hold_once() {
     auto& random = agent_.random();
-    is_done_ = is_lost_ = false;
+    is_done_ = is_lost_ = is_canceled_ = false;
     belief_.reset();
     const auto id = locks_.acquire(request());
     if (!id) co_return agent_.fail(kCommandsCheck, "lock_not_reusable: the library refuses " + use_.name);
     if (random.chance(150'000))
-      cancel_timer_->start(Duration(random.between(0, 300'000'000)), [this, id] { locks_.cancel(*id); });
+      cancel_timer_->start(Duration(random.between(0, 300'000'000)), [this, id] {
+        is_canceled_ = true;
+        locks_.cancel(*id);
+      });
     if (use_.is_standby) co_await use_other_locks();
     co_await agent_.until_true(is_done_);
     if (!belief_) co_return;
@@ -105,10 +108,21 @@ class LibraryClient {
     }
   }
 
+  // The library's lease takes the place of --timeout.
+  WaitChecks begin_wait() const {
+    holder::LockOptions options;
+    options.name = use_.name;
+    options.wait = use_.wait;
+    options.no_wait = use_.wait == Duration(0);
+    return {agent_, {.ns = "", .timeout = agent_.session_ttl()}, options};
+  }
+
   holder::SessionLocks::Request request() {
     holder::SessionLocks::Request request{use_.name, use_.is_shared, use_.wait};
-    request.done = [this](const holder::Acquired& acquired) {
+    request.done = [this, wait = begin_wait()](const holder::Acquired& acquired) {
       is_done_ = true;
+      // The last request of a standby may be for another lock.
+      wait.on_end(use_.is_standby ? nullptr : calls_.last_lock_request(), is_canceled_);
       if (acquired.verdict != holder::Verdict::granted) return;
       const auto& grant = acquired.grant;
       session_ = grant.entry.session;
@@ -134,6 +148,7 @@ class LibraryClient {
 
   Agent& agent_;
   LibraryUse use_;
+  CallLog calls_;
   std::unique_ptr<client::Driver> driver_;
   holder::SessionLocks locks_;
   std::unique_ptr<client::Timer> cancel_timer_;
@@ -142,6 +157,7 @@ class LibraryClient {
   Instant deadline_;
   bool is_done_ = false;
   bool is_lost_ = false;
+  bool is_canceled_ = false;
   bool is_closing_ = false;
   bool is_other_done_ = false;
   bool has_other_ = false;

@@ -96,10 +96,21 @@ bool SimulatedCommand::is_running() {
 void SimulatedCommand::advance() {
   const auto now = clock_.now();
   for (auto next = next_event(); next && *next <= now; next = next_event()) {
-    now_ = std::max(now_, *next);
+    const auto at = after_pause(*next);
+    was_delayed_ = was_delayed_ || at != *next;
+    if (at > now) break;
+    // After a pause the command races with its guard, and cannot count on winning.
+    if (at != *next) exits_at_ = std::max(exits_at_, at + std::chrono::milliseconds(1));
+    now_ = std::max(now_, at);
     step();
   }
   now_ = now;
+}
+
+Instant SimulatedCommand::after_pause(Instant at) const {
+  if (!script_.runs_from) return at;
+  const auto time = clock_.when(at), resumed = script_.runs_from(time);
+  return resumed == time ? at : resumed == Time::max() ? base::kNever : clock_.at(resumed);
 }
 
 void SimulatedCommand::notify_lockctl() {

@@ -1,11 +1,13 @@
-// The command that lockctl runs, with the guard and the watchdog above it. These processes continue while
+// The command that lockctl runs, with the guard and the watchdog above it. These processes may continue while
 // lockctl is paused or dead, so they have no events: their state is computed from the machine's clock on
 // demand.
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "core/client/event_loop.hpp"
 #include "core/holder/command.hpp"
@@ -15,7 +17,7 @@
 namespace sim {
 
 struct CommandScript {
-  std::optional<Duration> runs_for;  // nullopt: until exit() is called
+  std::optional<Duration> runs_for = {};  // nullopt: until exit() is called
   int code = 0;
   bool can_start = true;
   bool is_killed = false;  // SIGKILL ends the command alone, when it would otherwise have exited.
@@ -29,6 +31,8 @@ struct CommandScript {
   Fault fault = Fault::none;
   Duration fault_after{0};  // from the start
   Duration starves_for{0};
+  // Returns when the processes run again, if they are paused at that time. If it is empty, they never are.
+  std::function<Time(Time)> runs_from = {};
 };
 
 // Draws everything except `runs_for` and `code`. The times are of the order of the lease.
@@ -42,8 +46,8 @@ class SimulatedCommand : public holder::Command, public std::enable_shared_from_
       : clock_(clock),
         timer_(&timer),
         plan_(plan),
-        script_(script),
-        schedule_(plan.kill_after, script.leftover_policy) {}
+        script_(std::move(script)),
+        schedule_(plan.kill_after, script_.leftover_policy) {}
 
   void start(std::function<void()> on_report) override;
   void set_kill_times(const holder::KillTimes& times) override { send(times); }
@@ -77,6 +81,8 @@ class SimulatedCommand : public holder::Command, public std::enable_shared_from_
   int code() const { return exit_.code; }
   bool was_killed() const { return exit_.signal != 0; }
   bool is_abandoned() const { return timer_ == nullptr; }
+  // Returns whether a pause has delayed its exit, or a signal that was due.
+  bool was_delayed() const { return was_delayed_; }
   // Returns whether only lockctl could have stopped the command at some time.
   bool depended_on_lockctl() const {
     return script_.fault == CommandScript::Fault::guard_and_watchdog_starve && fault_at_ <= clock_.now();
@@ -90,6 +96,7 @@ class SimulatedCommand : public holder::Command, public std::enable_shared_from_
   void notify_lockctl();
   std::optional<Instant> next_event() const;
   std::optional<Instant> watchdog_due() const;
+  Instant after_pause(Instant at) const;
   bool guard_starves(Instant at) const;
   void step();
   void run_guard();
@@ -121,6 +128,7 @@ class SimulatedCommand : public holder::Command, public std::enable_shared_from_
   bool is_alive_ = false;  // the command itself
   bool is_reaped_ = false;
   bool was_stopped_ = false;
+  bool was_delayed_ = false;
   bool guard_has_ended_ = false;
 };
 

@@ -73,15 +73,15 @@ std::optional<Place> FaultInjector::bootstrap_alone() {
   return place;
 }
 
-void FaultInjector::suspend(Place place) {
-  deployment_.surroundings.scripts.on_suspend(place, run_.queue.now());
-  pause(place);
+void FaultInjector::pause(Place place) {
+  deployment_.surroundings.scripts.on_pause(place, run_.queue.now());
+  deployment_.pauses.begin(place);
 }
 
 void FaultInjector::resume(Place place) {
-  deployment_.surroundings.scripts.on_resume(place, run_.queue.now());
   auto events = deployment_.pauses.end(place);
   if (!events) return;
+  deployment_.surroundings.scripts.on_resume(place, run_.queue.now());
   run_.log("end of the pause of " + Faults::name_of(place, machines()));
   // A process may see its timers in their original order, or after all input that has arrived.
   if (run_.streams.stream("pauses").below(2) != 0) {

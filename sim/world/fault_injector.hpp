@@ -45,8 +45,7 @@ class FaultInjector : public Stage {
   void kill(Place place) override;
   void restart(Place place) override;
   void give_another_address(Place place) override;
-  void pause(Place place) override { deployment_.pauses.begin(place); }
-  void suspend(Place place) override;
+  void pause(Place place) override;
   void resume(Place place) override;
   void jump(Place place, Duration by) override;
   void jump_wall(Place place, Duration by) override { clock_of(place).step_wall(by); }

@@ -347,8 +347,10 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
   const auto trigger = to_trigger_event(server, event, deployment_.surroundings);
   run_.count(trigger.event);
   if (!trigger.lock.empty()) deployment_.surroundings.names_in_use.insert(trigger.lock);
-  if (auto& scripts = deployment_.surroundings.scripts; (grant || ended) && run_.scenario.has_scripts())
-    grant ? scripts.on_grant(trigger.lock, grant->token) : scripts.on_hold_end(trigger.lock, ended->token);
+  if (auto& holds = deployment_.surroundings.scripts.holds(); run_.scenario.has_scripts()) {
+    if (grant) holds.on_grant(trigger.lock, grant->token, run_.queue.now());
+    if (ended) holds.on_end(trigger.lock, ended->token, run_.queue.now());
+  }
   // See observe_clients().
   if (grant && trigger.client && run_.scenario.runs_script(*trigger.client)) {
     deployment_.surroundings.granting_server = server;

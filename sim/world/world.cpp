@@ -12,6 +12,7 @@
 #include "sim/scenario/swarm.hpp"
 #include "sim/world/checks/expected_figures.hpp"
 #include "sim/world/checks/final_checks.hpp"
+#include "sim/world/checks/final_requests.hpp"
 #include "sim/world/checks/harm_checks.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/liveness_checks.hpp"
@@ -62,6 +63,9 @@ class World {
 
  private:
   void start();
+  void guarded(const std::function<void()>& part);
+  void draw(Place actor);
+  void send_final_requests();
   bool has_next_event();
   void step();
   void add_to_digest(const Event& event);
@@ -92,6 +96,7 @@ class World {
   HarmChecks harms_;
   Digest digest_;
   bool over_ = false;
+  bool is_judged_ = false;      // Only the final requests remain.
   bool stopped_early_ = false;  // by RunOptions::until
 
   // These only observe the run.
@@ -137,21 +142,28 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
   deployment_.clients.build(run_.streams, deployment_.orders, site_);
 }
 
-RunResult World::run() {
+void World::guarded(const std::function<void()>& part) {
   try {
+    part();
+  } catch (const std::exception& thrown) {
+    run_.status.fail(violation_of(thrown));
+  }
+}
+
+RunResult World::run() {
+  guarded([this] {
     start();
     while (has_next_event()) step();
-  } catch (const std::exception& thrown) {
-    run_.status.fail(violation_of(thrown));
-  }
+  });
   RunResult result;
   run_.status.set_actor(kNobody);
-  try {
-    finish(result);
-  } catch (const std::exception& thrown) {
-    run_.status.fail(violation_of(thrown));
-  }
+  guarded([&] { finish(result); });
   fill_in(result);
+  if (!run_.status.failed() && !stopped_early_ && over_) {
+    guarded([this] { send_final_requests(); });
+    if (run_.status.failed()) summarize(run_, result);
+  }
+  result.keys = std::move(deployment_.surroundings.keys);
   if (picture_) result.picture_cut_short = picture_->finish(result.violation, run_.status.location());
   if (recorder_)
     recorder_->finish(result.violation.has_value(),
@@ -175,6 +187,15 @@ void World::start() {
     monitor_.record_messages(*recorder_);
   }
   if (options_.perfetto) picture_ = std::make_unique<RunPicture>(*options_.perfetto, view_);
+}
+
+// They come after the verdict, so that they change no figure, counter or history.
+void World::send_final_requests() {
+  over_ = false;
+  is_judged_ = true;
+  const auto must_serve = [this](Place server) { return liveness_.must_serve(server); };
+  deployment_.clients.start_beside_operator(make_final_requests(run_, must_serve, over_), run_.streams);
+  while (has_next_event()) step();
 }
 
 bool World::has_next_event() {
@@ -206,8 +227,12 @@ void World::step() {
   if (is_global) states_.look_at_all();
   liveness_.check_progress();
   harms_.after_event(is_global);
-  if (picture_) picture_->draw(is_global ? kNobody : actor);
-  if (recorder_) recorder_->after_event(is_global ? kNobody : actor);
+  if (!is_judged_) draw(is_global ? kNobody : actor);
+}
+
+void World::draw(Place actor) {
+  if (picture_) picture_->draw(actor);
+  if (recorder_) recorder_->after_event(actor);
 }
 
 void World::add_to_digest(const Event& event) {
@@ -317,11 +342,11 @@ void World::finish(RunResult& result) {
 
 void World::fill_in(RunResult& result) {
   result.history = deployment_.history.text();
-  result.keys = std::move(deployment_.surroundings.keys);
   result.seed = seed_;
   digest_.add(result.history);
   result.digest = digest_.value();
   summarize(run_, result);
+  if (result.violation) std::ranges::copy(harms_.wrong_clocks(), std::back_inserter(result.violation->lines));
   result.states = states_.states().all();
 }
 

@@ -135,6 +135,7 @@ TEST(RenewedScripts, KeepTheirLockForAsLongAsTheirFormSays) {
 
 TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
   for (const char* fault : {R"("do": "partition", "shape": "isolate")", R"("do": "pause")"}) {
+    const bool is_paused = std::string_view(fault).ends_with(R"("pause")");
     for (const auto& [line, code, kills] : std::vector<std::tuple<std::string, std::string, std::uint64_t>>{
              {"lockctl acquire --while-pid $$ a; trap 'lockctl release a' EXIT; sleep 90", "143", 1},
              {"lockctl acquire --while-pid $$ a; lockctl run b -- true; sleep 90", "143", 1},
@@ -144,7 +145,7 @@ TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
       const auto result = play_script(
           line, R"({"at": "5s", "select": "holder:a", "for": "70s", )" + std::string(fault) + "}, ");
       EXPECT_EQ(result.violation ? result.violation->check : verdict_of(result),
-                kills == 0 ? "overlap" : "pass");
+                kills == 0 || is_paused ? "overlap" : "pass");
       EXPECT_EQ(json(exits_of(result)), json({{"0", 1}, {code, 1}}));
       EXPECT_EQ(result.figures.at("commands_killed"), kills);
     }
@@ -241,11 +242,12 @@ TEST(Takeovers, LastFromTheFaultUntilTheHoldersOwnSlotIsUsedAgain) {
               11'000, 200);
 }
 
-TEST(CutOffFigures, IncludeATakeoverByACallerThatPolls) {
+TEST(Takeovers, ByACallerThatPollsOutlastTheTimeline) {
   const auto result = play(takeover_keys(R"({"command": "lockctl run -t 12s a -- sleep 60", "offset": "1s"},
       {"command": "lockctl run -n a -- true", "offset": "2s", "repeat": "1s"})",
                                          "crash", "10s"));
-  EXPECT_THAT(result.inconclusive.value(), HasSubstr("end the timeline later"));
+  EXPECT_EQ(verdict_of(result), "pass");
+  EXPECT_NEAR(static_cast<double>(result.figures.at("longest_takeover")), 11'500, 700);
 }
 
 TEST(CutOffFigures, IncludeATakeoverWhoseWaiterHasGivenUp) {
@@ -299,25 +301,29 @@ TEST(CommandLines, CannotLimitOneOfTwoEqualLines) {
               HasSubstr("another entry has the same line"));
 }
 
-TEST(CutOffFigures, ViolateALimitButNeverSatisfyOne) {
+TEST(Waits, AreMeasuredBeyondTheLimitOfTheRun) {
   for (const char* entry : {R"("command": "lockctl run a -- sleep 30")",
                             R"("program": "locks", "keys": 1, "hold": "30s", "mix": {"wait": 1})"}) {
-    const auto queue = [&](const std::string& limit, const std::string& run) {
+    const auto queue = [&](const std::string& limit) {
       return play(R"("workload": [{"clients": 4, )" + std::string(entry) +
                   R"(}], "timeline": [{"at": "10s", "do": "heal"}],
-          "limits": {"sim": ")" +
-                  run + R"("}, "expect": {"longest_wait": {"max": ")" + limit + "\"}}");
+          "limits": {"sim": "40s"}, "expect": {"longest_wait": {"max": ")" +
+                  limit + "\"}}");
     };
-    EXPECT_THAT(queue("20s", "40s").violation.value().what, HasSubstr("longest_wait: at least"));
-    EXPECT_THAT(queue("100s", "40s").inconclusive.value(), HasSubstr("raise limits.sim"));
-    EXPECT_EQ(verdict_of(queue("100s", "3m")), "pass");
+    EXPECT_THAT(queue("20s").violation.value().what, HasSubstr("longest_wait: "));
+    EXPECT_EQ(verdict_of(queue("100s")), "pass");
   }
 }
 
-TEST(CutOffFigures, IncludeAnOutageThatOnlyTheEndOfTheRunHeals) {
-  const auto result = play(R"("workload": [{"program": "locks"}], "limits": {"sim": "10s"},
-      "timeline": [{"at": "5s", "do": "crash", "select": "all", "for": "10m"}], "expect": {"longest_unanswered": {"max": "1m"}})");
-  EXPECT_THAT(result.inconclusive.value(), HasSubstr("the fault had not ended"));
+TEST(Outages, AreMeasuredUntilTheirFaultEnds) {
+  const auto outage = [](const std::string& end) {
+    return play(R"("workload": [{"program": "locks"}], "limits": {"sim": "10s"},
+      "timeline": [{"at": "5s", "do": "crash", "select": "all")" +
+                end + R"(}], "expect": {"longest_unanswered": {"max": "1m"}})");
+  };
+  EXPECT_EQ(verdict_of(outage(R"(, "for": "50s")")), "pass");
+  EXPECT_EQ(verdict_of(outage(R"(, "for": "70s")")), "violation");
+  EXPECT_NE(verdict_of(outage("")), "pass");
 }
 
 TEST(Outages, ContinueAcrossCallsThatGiveUp) {

@@ -65,12 +65,6 @@ TEST(FaultWithoutAnEnd, DoesNotKeepTheRunGoingForAClientThatIsDown) {
   EXPECT_THAT(result.idle, IsEmpty());
 }
 
-TEST(FaultWithoutAnEnd, LeavesConvergenceUndecidedWithoutAMajority) {
-  const auto result = play({{{"program", "locks"}}}, R"({"at": "2s", "do": "crash", "select": "all"})",
-                           R"("checks": [{"converge_within": "5s"}], "limits": {"sim": "10s"})");
-  EXPECT_THAT(result.unjudged, ElementsAre(HasSubstr("converge_within: a fault without an end")));
-}
-
 TEST(HealStep, CanBeFollowedByOtherSteps) {
   const auto result = play({line("lockctl run -t 9s a -- sleep 40")},
                            R"({"at": "5s", "do": "partition", "shape": "isolate", "select": "client:1"},
@@ -245,7 +239,7 @@ TEST(OverlappingWork, IsNoViolationIfTheLockOrTheScenarioAllowsIt) {
   EXPECT_EQ(failed_check(play(beyond_the_lease(), "", R"("expect": {"overlaps": 0})")), "expect");
 }
 
-TEST(OverlappingWork, EndsWithTheCommandIfLockctlCrashesBeforeItNotices) {
+TEST(OverlappingWork, EndsWithAPauseFromWhichTheMachineNeverResumes) {
   const std::string faults = R"({"at": "3s", "do": "pause", "select": "client:1"},
       {"at": "10s", "do": "crash", "select": "client:1"}, {"at": "20s", "do": "heal"})";
   for (const char* command :
@@ -255,18 +249,19 @@ TEST(OverlappingWork, EndsWithTheCommandIfLockctlCrashesBeforeItNotices) {
   }
 }
 
-TEST(OverlappingWork, LastsUntilASuspendedMachineResumes) {
+TEST(OverlappingWork, LastsUntilAPausedMachineResumes) {
   for (const char* command :
        {"lockctl run -t 3s a -- sleep 20", "lockctl acquire -t 3s --while-pid $$ a; sleep 20"}) {
     const auto after = [&](const std::string& fault) {
       return play({line(command), line("lockctl run a -- sleep 1", "2s")},
                   R"({"at": "3s", "select": "client:1", )" + fault + R"(}, {"at": "20s", "do": "heal"})");
     };
-    const auto resumed = after(R"("do": "suspend", "for": "9s")");
-    ASSERT_EQ(failed_check(resumed), "overlap") << command;
-    EXPECT_THAT(resumed.violation->lines.front(), HasSubstr("as after a suspension"));
-    EXPECT_EQ(failed_check(after(R"("do": "suspend", "for": "300ms")")), "") << command;
-    EXPECT_EQ(failed_check(after(R"("do": "pause", "for": "9s")")), "") << command;
+    for (const std::string fault : {R"("do": "suspend")", R"("do": "pause")"}) {
+      const auto resumed = after(fault + R"(, "for": "9s")");
+      ASSERT_EQ(failed_check(resumed), "overlap") << command;
+      EXPECT_THAT(resumed.violation->lines.front(), HasSubstr("as after a pause"));
+      EXPECT_EQ(failed_check(after(fault + R"(, "for": "300ms")")), "") << command;
+    }
   }
 }
 
@@ -285,14 +280,18 @@ TEST(OverlappingWork, ExceedsTheSlotsOfASemaphore) {
 }
 
 TEST(OverlappingWork, IsTheFaultOfLockdIfBothHoldsExisted) {
-  ScriptTally tally;
+  HoldLog holds;
+  std::vector<WorkSpan> spans;
   for (const std::uint32_t client : {1, 2}) {
-    tally.on_grant("a", lock::Token(client));
-    tally.on_work_start(tally.on_start(client, "x", false, 0s), {{"a"}, lock::Token(client), {{"a", 1}}},
-                        client * 1s);
+    holds.on_grant("a", lock::Token(client), client * 1s);
+    spans.push_back({.names = {"a"},
+                     .token = lock::Token(client),
+                     .slots = {{"a", 1}},
+                     .started = client * 1s,
+                     .ended = 5s});
   }
-  tally.on_hold_end("a", lock::Token(1));
-  const auto overlaps = tally.overlaps(5s);
+  holds.on_end("a", lock::Token(1), 3s);
+  const auto overlaps = find_overlaps(spans, holds);
   ASSERT_EQ(overlaps.size(), 1u);
   EXPECT_FALSE(overlaps.front().had_hold_ended);
 }

@@ -39,6 +39,7 @@ std::string clickable(Time from, Time until, const std::string& shapes) {
 std::set<std::string> held_names(const sim::Overview& run) {
   std::set<std::string> names;
   for (const auto& hold : run.record.believed) names.insert(hold.name);
+  for (const auto& work : run.record.work) names.insert(work.name);
   return names;
 }
 
@@ -220,12 +221,14 @@ class OverviewDrawing {
   void draw_client(sim::Place client) {
     const auto name = sim::Faults::name_of(client, run_.machines);
     begin_lane(name, 2);
-    for (const auto& hold : run_.record.believed) {
+    const bool works = std::ranges::count(run_.record.work, client, &sim::RecordedHold::client) > 0;
+    for (const auto& hold : works ? run_.record.work : run_.record.believed) {
       if (hold.client != client) continue;
       const auto hue = hues_.try_emplace(hold.name, hues_.size() % 6).first->second;
-      add_bar(hold.from, hold.to, "granted hue" + std::to_string(hue),
+      add_bar(hold.from, hold.to, hold.token != 0 ? "granted hue" + std::to_string(hue) : "wrong",
               locks_.fit(hold.name, svg::letters_in(bar_width(hold.from, hold.to))),
-              name + " holds " + hold.name + " with token " + std::to_string(hold.token) +
+              name + (works ? " works under " : " holds ") + hold.name +
+                  (hold.token != 0 ? " with token " + std::to_string(hold.token) : " without the lock") +
                   period(hold.from, hold.to));
     }
     for (const auto& mark : marks_) {

@@ -83,7 +83,8 @@ class Drawing {
                              : 24;
       axis_.add(Time(operation->start), end, width);
     }
-    for (const auto* all : {&run_.whole.record.believed, &run_.whole.record.granted}) {
+    for (const auto* all :
+         {&run_.whole.record.believed, &run_.whole.record.granted, &run_.whole.record.work}) {
       for (const auto& hold : *all) {
         if (selection_.has(hold) && hold.to.value_or(axis_.to()) >= run_.first - std::chrono::seconds(1))
           axis_.add(hold.from, hold.to.value_or(axis_.to()), cli::svg::width_of(kCounts) + 14);
@@ -194,6 +195,7 @@ class Drawing {
     y_ += static_cast<int>(ends.size()) * kRow;
     if (ends.empty() && !selection_.has_holds()) y_ += kRow;
     if (selection_.has_holds()) draw_local_leases(client);
+    draw_work(client);
     y_ += errs && ends.size() < 2 && !selection_.has_holds() ? 16 : 8;
   }
 
@@ -221,6 +223,20 @@ class Drawing {
                                 title + "; the servers ended the hold at " + time_text(*over));
     }
     y_ += kRow;
+  }
+
+  void draw_work(Place client) {
+    std::vector<int> ends;
+    for (const auto& work : run_.whole.record.work) {
+      if (work.client != client || !selection_.has(work)) continue;
+      const std::string label = work.token != 0 ? "works" : "works without the lock";
+      auto place = box(work.from, work.to.value(), 0, kBar);
+      (void)put_in_row(place, ends);
+      lanes_ += cli::svg::bar(place, work.token != 0 ? "granted" + client_color(client) : "wrong", label,
+                              name_of(run_, client) + " " + label + " from " + time_text(work.from) + " to " +
+                                  time_text(*work.to));
+    }
+    y_ += static_cast<int>(ends.size()) * kRow;
   }
 
   void draw_granted() {

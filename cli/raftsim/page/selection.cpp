@@ -62,7 +62,8 @@ bool Selection::has(const sim::RecordedHold& hold) const {
 bool Selection::has_holds() const {
   const auto shown = [&](const sim::RecordedHold& hold) { return has(hold); };
   return std::ranges::any_of(run_.whole.record.believed, shown) ||
-         std::ranges::any_of(run_.whole.record.granted, shown);
+         std::ranges::any_of(run_.whole.record.granted, shown) ||
+         std::ranges::any_of(run_.whole.record.work, shown);
 }
 
 // Prefers the clients involved in the violation, then the most recently active ones.
@@ -72,9 +73,11 @@ void Selection::choose_clients() {
     if (client && std::ranges::find(order, *client) == order.end()) order.push_back(*client);
   };
   for (const auto client : involved_clients(run_)) want(client);
-  for (const auto& hold : run_.whole.record.granted) {
-    if (has(hold) && hold.client != sim::kNobody && hold.to.value_or(run_.last) >= run_.first)
-      want(hold.client);
+  for (const auto* all : {&run_.whole.record.work, &run_.whole.record.granted}) {
+    for (const auto& hold : *all) {
+      if (has(hold) && hold.client != sim::kNobody && hold.to.value_or(run_.last) >= run_.first)
+        want(hold.client);
+    }
   }
   for (auto at = run_.operations.rbegin(); at != run_.operations.rend(); ++at) want(client_of(*at));
   order.resize(std::min(order.size(), run_.name.empty() ? kClientsMax / 2 : kClientsMax));
@@ -101,10 +104,10 @@ void Selection::choose_operations() {
   operations_.insert(operations_.end(), others.begin(), others.end());
   std::ranges::stable_sort(operations_, {}, [](const auto* one) { return one->start; });
   std::erase_if(clients_, [&](Place client) {
+    const auto is_its = [&](const sim::RecordedHold& hold) { return hold.client == client && has(hold); };
     return std::ranges::none_of(operations_, [&](const auto* one) { return client_of(*one) == client; }) &&
-           std::ranges::none_of(run_.whole.record.believed, [&](const sim::RecordedHold& hold) {
-             return hold.client == client && has(hold);
-           });
+           std::ranges::none_of(run_.whole.record.believed, is_its) &&
+           std::ranges::none_of(run_.whole.record.work, is_its);
   });
 }
 

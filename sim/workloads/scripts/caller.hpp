@@ -12,12 +12,18 @@
 
 namespace sim {
 
+// One start of a command line.
+struct ScriptStart {
+  Agent& agent;
+  const Script& script;
+  ScriptTally::Id id;
+  std::optional<std::int64_t> tick;  // the time of its crontab line, in milliseconds since 1970
+};
+
 // Passes what can be seen of one call on to the figures of the run.
 class CallObserver {
  public:
-  // `tick` is the time of the crontab line that has started the script, in milliseconds since 1970.
-  CallObserver(Agent& agent, ScriptTally::Id script, const ScriptCall& call, std::optional<std::int64_t> tick,
-               std::int64_t wall_millis);
+  CallObserver(const ScriptStart& script, const ScriptCall& call);
 
   struct Start {
     std::vector<std::string> names;  // with the namespace
@@ -26,28 +32,30 @@ class CallObserver {
     std::optional<std::int64_t> period = {};             // of a scheduled job
     std::function<std::optional<Time>()> ended_at = {};  // as in ScriptTally::Work
   };
-  void on_work_start(Start start, Time now);
+  // These concern the command of the call.
+  void on_work_start(const Start& start, Time now);
   void on_work_end(bool was_killed, Time now);
-  // `token` is what `acquire` has printed, and `stopped_at` returns when its renewer has stopped the script.
-  void on_exit(int code, lock::Token token, Time now, std::function<std::optional<Time>()> stopped_at);
+  void on_exit(int code, Time now);
 
  private:
   void end_wait(Time now, bool has_result);
-  void on_granted(const Start& start, Time now);
 
+  const ScriptStart& script_;
   Surroundings& world_;
-  Place place_;
-  std::string name_;
-  ScriptTally::Id script_;
   const ScriptCall& call_;
-  std::optional<std::int64_t> tick_;
   std::optional<Experience::WaitId> wait_;
-  std::optional<Start> work_;
+  std::optional<WorkSpan> work_;
 };
 
+// Returns the work under a call that has this result, which has no token if the lock was not granted.
+ScriptTally::Work work_under(const ScriptStart& script, const ScriptCall& call,
+                             const CallObserver::Start& start);
+// Reports that the script has begun to work.
+void start_work(const ScriptStart& script, ScriptTally::Work work, Time now);
+
 // Returns the job that a call at this time stands for, or nullopt if it is none that can be missed.
-std::optional<ScriptTally::Job> job_of(const ScriptCall& call, std::optional<std::int64_t> tick,
-                                       std::int64_t wall_millis);
+std::optional<JobTally::Job> job_of(const ScriptCall& call, std::optional<std::int64_t> tick,
+                                    std::int64_t wall_millis);
 
 // The shell of one start of a command line. It makes one call at a time.
 class ScriptShell {
@@ -60,8 +68,8 @@ class ScriptShell {
   };
   struct Result {
     int code = 0;
-    lock::Token token = {};                                // that `acquire` has printed
-    std::function<std::optional<Time>()> stopped_at = {};  // may be empty
+    CallObserver::Start grant =
+        {};  // of `acquire`; `ended_at` returns when its renewer has stopped the script
   };
   struct Stop {
     int code = 0;

@@ -6,28 +6,26 @@
 #include <vector>
 
 #include "sim/workloads/programs.hpp"
+#include "sim/workloads/scripts/acquired_work.hpp"
 #include "sim/workloads/scripts/simulated_lockctl.hpp"
 
 namespace sim {
 namespace {
 
-std::int64_t wall_millis_at(const Script& script, Time time) {
-  return script.calendar.start * 1000 + std::chrono::floor<lock::Millis>(time).count();
-}
-
 class ScriptProcess : public Program {
  public:
   // It sets `has_exited`, because a renewer may outlive it.
   ScriptProcess(const Script& script, std::optional<std::int64_t> tick, bool& has_exited)
-      : script_(script), tick_(tick), has_exited_(has_exited) {}
+      : script_(script), is_service_(script.is_service()), tick_(tick), has_exited_(has_exited) {}
 
-  bool is_service() const override { return script_.is_service(); }
+  bool is_service() const override { return is_service_; }
 
   Task run(Agent& agent) override {
     auto& world = agent.world();
     // A line that repeats without a pause must let time pass.
     co_await agent.sleep(std::chrono::milliseconds(1));
-    id_ = world.scripts.on_start(agent.place(), script_.line, script_.is_service(), agent.world_now());
+    const auto id = world.scripts.on_start(agent.place(), script_.line, is_service_, agent.world_now());
+    work_.emplace(start_.emplace(ScriptStart{agent, script_, id, tick_}));
     world.work.begin(agent.place(), agent.world_now());
     world.history.log(agent.name() + "  starts `" + script_.line + "`");
     shell_ =
@@ -37,12 +35,12 @@ class ScriptProcess : public Program {
     if (trap_ != nullptr && !shell_->stop()) co_await run_call(agent, *trap_);
     if (const auto stop = shell_->stop()) {
       code = stop->code;
-      world.scripts.on_stop(id_, stop->at);
+      world.scripts.on_stop(id, stop->at);
       world.history.log(agent.name() + "  was stopped by its renewer");
     } else {
       for (const auto token : renewed_) world.experience.on_work_done(token);
     }
-    world.scripts.on_exit(id_, code, agent.world_now());
+    world.scripts.on_exit(id, code, work_->has_succeeded(), agent.world_now());
     world.work.end(agent.place(), agent.world_now());
     world.history.log(agent.name() + "  exits with " + std::to_string(code));
     co_await shell_->exit(code);
@@ -54,9 +52,12 @@ class ScriptProcess : public Program {
     int code = 0;
     for (const auto& step : script_.steps) {
       if (shell_->stop()) break;
-      if (step.when == (code == 0 ? ScriptStep::When::after_failure : ScriptStep::When::after_success))
-        continue;
+      const bool runs =
+          step.when != (code == 0 ? ScriptStep::When::after_failure : ScriptStep::When::after_success);
+      work_->before_step(step, runs);
+      if (!runs) continue;
       if (const auto* exit = base::get_if<ScriptExit>(&step.what)) co_return exit->code.value_or(code);
+      if (!is_service_) agent.world().scripts.on_activity(agent.place(), agent.world_now());
       code = co_await run_step(agent, step);
     }
     co_return code;
@@ -73,24 +74,30 @@ class ScriptProcess : public Program {
     over.time = work->takes;
     over.condition = [this] { return shell_->stop().has_value(); };
     co_await agent.until(over);
+    work_->after_command(work->code);
     co_return work->code;
   }
 
   base::Task<int> run_call(Agent& agent, const ScriptCall& call) {
-    CallObserver observer(agent, id_, call, tick_, wall_millis_at(script_, agent.clock().wall()));
+    work_->before_call(call);
+    CallObserver observer(*start_, call);
     const ScriptShell::Request request{script_, call, tokens_[call.token_variable],
                                        agent.clock().wall_offset()};
     const auto result = co_await shell_->call(request, observer);
-    observer.on_exit(result.code, result.token, agent.world_now(), result.stopped_at);
-    if (!call.sets_variable.empty()) tokens_[call.sets_variable] = result.token;
-    if (result.token && call.renewed_acquire() != nullptr) renewed_.push_back(result.token);
+    observer.on_exit(result.code, agent.world_now());
+    work_->after_call(call, result);
+    const auto token = result.grant.token;
+    if (!call.sets_variable.empty()) tokens_[call.sets_variable] = token;
+    if (token && call.renewed_acquire() != nullptr) renewed_.push_back(token);
     co_return result.code;
   }
 
   const Script& script_;
+  bool is_service_;
   std::optional<std::int64_t> tick_;
   bool& has_exited_;
-  ScriptTally::Id id_ = 0;
+  std::optional<ScriptStart> start_;
+  std::optional<AcquiredWork> work_;
   std::unique_ptr<ScriptShell> shell_;
   std::map<std::string, lock::Token> tokens_;
   std::vector<lock::Token> renewed_;  // Their releases may fail after the script, which is no loss.
@@ -143,9 +150,11 @@ class CommandLine : public Program {
     agent.clock().step_wall(Duration(tuning_.clock_error_ns.sample(agent.random())));
     first_start_ = tuning_.begin + Duration(own_offset().sample(agent.random())) +
                    (script_.offset_ns ? Duration(0) : tuning_.shared_offset);
-    if (script_.cron) expect_jobs(agent, machine_offset);
+    script_.cron ? expect_jobs(agent, machine_offset)
+                 : agent.world().scripts.on_activity(agent.place(), *first_start_);
     for (const auto* call : script_.calls()) {
-      if (script_.recurs()) agent.world().scripts.add_recurring(call->names());
+      if (script_.recurs() && call->lock() && call->lock()->any == 0)
+        agent.world().scripts.add_recurring(call->names());
       if (script_.repeat_ns && call->job() != nullptr && call->job()->schedule) expect_periods(agent, *call);
     }
   }
@@ -153,10 +162,10 @@ class CommandLine : public Program {
   // A line that repeats is meant to run each period that lies within the timeline.
   void expect_periods(Agent& agent, const ScriptCall& call) const {
     const auto& schedule = call.job()->schedule.value();
-    for (auto start = schedule.next(wall_millis_at(script_, *first_start_) / 1000);
+    for (auto start = schedule.next(script_.calendar.millis_at(*first_start_) / 1000);
          time_of(schedule.next(start)) <= tuning_.timeline_end; start = schedule.next(start))
-      agent.world().scripts.expect_job(job_of(call, std::nullopt, start * 1000).value(),
-                                       {kNobody, time_of(start)});
+      agent.world().scripts.jobs().expect(job_of(call, std::nullopt, start * 1000).value(),
+                                          {kNobody, time_of(start)});
   }
 
   Time time_of(client::WallSeconds wall) const { return std::chrono::seconds(wall - script_.calendar.start); }
@@ -172,9 +181,11 @@ class CommandLine : public Program {
     const auto latest = Duration(own_offset().greatest() - tuning_.clock_error_ns.least()) - machine_offset;
     for (auto tick = tick_from(tuning_.begin + earliest); time_of(tick) + latest < tuning_.timeline_end;
          tick = script_.cron->next(tick)) {
-      for (const auto* call : script_.calls()) {
+      for (const auto& step : script_.steps) {
+        const auto* call = base::get_if<ScriptCall>(&step.what);
+        if (call == nullptr || step.when == ScriptStep::When::after_failure) continue;
         if (const auto job = job_of(*call, tick * 1000, tick * 1000))
-          agent.world().scripts.expect_job(*job, {kNobody, time_of(tick)});
+          agent.world().scripts.jobs().expect(*job, {kNobody, time_of(tick)});
       }
     }
   }

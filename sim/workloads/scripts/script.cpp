@@ -9,6 +9,18 @@
 namespace sim {
 namespace {
 
+// Longer work counts as `sleep infinity`.
+constexpr Duration kFiniteWorkMax = std::chrono::days(1);
+
+std::vector<Duration> work_times(const Script& script) {
+  std::vector<Duration> times;
+  for (const auto& step : script.steps) {
+    if (const auto* work = base::get_if<ScriptWork>(&step.what)) times.push_back(work->takes);
+  }
+  for (const auto* call : script.calls()) times.push_back(call->work.takes);
+  return times;
+}
+
 // The servers shorten a detached lease to the maximum hold time.
 Duration effective_lease(const ScriptCall& call) {
   const auto lock = call.lock();
@@ -34,8 +46,7 @@ std::optional<holder::LockOptions> ScriptCall::lock() const {
 
 std::vector<std::string> ScriptCall::names() const {
   const auto options = lock();
-  return options && options->any == 0 ? holder::full_names_of(settings, *options, {})
-                                      : std::vector<std::string>();
+  return options ? holder::full_names_of(settings, *options, {}) : std::vector<std::string>();
 }
 
 const holder::DetachedAcquire* ScriptCall::renewed_acquire() const {
@@ -64,14 +75,18 @@ std::vector<const ScriptCall*> Script::calls() const {
 }
 
 bool Script::is_service() const {
-  return std::ranges::any_of(
-      calls(), [](const ScriptCall* one) { return base::holds_alternative<holder::Elect>(one->call); });
+  const auto elects = [](const ScriptCall* one) { return base::holds_alternative<holder::Elect>(one->call); };
+  const auto is_limited = [](const ScriptCall* one) {
+    return one->stops_work_at_loss() && one->lock()->request.max_hold;
+  };
+  const auto is_endless = [](Duration time) { return time > kFiniteWorkMax; };
+  return std::ranges::any_of(calls(), elects) ||
+         (std::ranges::any_of(work_times(*this), is_endless) && std::ranges::none_of(calls(), is_limited));
 }
 
 bool Script::needs_shell() const {
-  return std::ranges::any_of(calls(), [](const ScriptCall* one) {
-    return base::holds_alternative<holder::DetachedAcquire>(one->call) || one->released_name();
-  });
+  return std::ranges::any_of(calls(),
+                             [](const ScriptCall* one) { return one->is_acquire() || one->released_name(); });
 }
 
 Duration Script::renewal_interval() const {
@@ -79,7 +94,7 @@ Duration Script::renewal_interval() const {
   for (const auto* call : calls()) {
     const auto lock = call->lock();
     if (call->renewed_acquire() != nullptr) longest = std::max(longest, effective_lease(*call) / 3);
-    if (!lock || base::holds_alternative<holder::DetachedAcquire>(call->call)) continue;
+    if (!lock || call->is_acquire()) continue;
     client::Config config;
     config.endpoints = {"server"};
     config.session_ttl = lock->ttl;
@@ -100,11 +115,22 @@ Duration Script::longest_lease() const {
 
 Duration Script::longest_work() const {
   Duration longest(0);
-  if (is_service()) return longest;
-  for (const auto& step : steps) {
-    if (const auto* work = base::get_if<ScriptWork>(&step.what)) longest = std::max(longest, work->takes);
+  for (const auto time : work_times(*this)) {
+    if (time <= kFiniteWorkMax) longest = std::max(longest, time);
   }
-  for (const auto* call : calls()) longest = std::max(longest, call->work.takes);
+  return longest;
+}
+
+Duration Script::longest_delay() const {
+  auto longest = longest_work();
+  for (const auto* call : calls()) {
+    const auto lock = call->lock().value_or(holder::LockOptions());
+    const Duration hold =
+        std::max<Duration>(effective_lease(*call), lock.request.max_hold.value_or(lock::Millis(0)));
+    const auto retry = call->job() != nullptr ? call->job()->retry_delay : lock::Millis(0);
+    longest = std::max({longest, hold + lock.request.lock_delay + retry,
+                        lock.wait.value_or(Duration(0)) + call->settings.timeout});
+  }
   return longest;
 }
 

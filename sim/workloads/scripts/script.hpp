@@ -33,8 +33,9 @@ struct ScriptCall {
   const holder::Once* job() const { return base::get_if<holder::Once>(&call); }
   // Returns the options of its lock, or nullopt for a single request.
   std::optional<holder::LockOptions> lock() const;
-  // Returns the full names that it requests, or none if it chooses among several.
+  // Returns the full names that it requests, or among which it chooses.
   std::vector<std::string> names() const;
+  bool is_acquire() const { return base::holds_alternative<holder::DetachedAcquire>(call); }
   // Returns null unless the call is an `acquire` whose lease is renewed.
   const holder::DetachedAcquire* renewed_acquire() const;
   // Returns true if lockctl stops the work under this call before its hold ends.
@@ -64,6 +65,12 @@ struct Calendar {
   client::WallSeconds start = 1'767'225'600;  // 2026-01-01, at the beginning of the run
   client::Zone zone = client::utc_zone();
   client::FindZone find_zone = client::find_utc;
+
+  // These convert between the time of the run and milliseconds since 1970.
+  std::int64_t millis_at(Time time) const {
+    return start * 1000 + std::chrono::floor<lock::Millis>(time).count();
+  }
+  Time time_at(std::int64_t millis) const { return lock::Millis(millis - start * 1000); }
 };
 
 struct Script {
@@ -88,6 +95,8 @@ struct Script {
   Duration longest_lease() const;
   // Returns the longest piece of work that is meant to end.
   Duration longest_work() const;
+  // Returns the longest time for which it can keep itself or others waiting, without taking a step.
+  Duration longest_delay() const;
 };
 
 }  // namespace sim

@@ -10,6 +10,12 @@
 
 namespace sim {
 
+std::function<Time(Time)> pauses_with(Agent& machine) {
+  return [&scripts = machine.world().scripts, place = machine.place()](Time at) {
+    return scripts.runs_from(place, at);
+  };
+}
+
 // The script and the renewer share this, and either may end first.
 struct ScriptHolds::Hold {
   holder::LockOptions held;
@@ -65,7 +71,9 @@ class ScriptHolds::Renewer : public Program, private UserCommand {
     processes->exit(0);
   }
 
-  CommandScript script(const holder::Work& /*work*/) override { return {}; }
+  CommandScript script(const holder::Work& /*work*/) override {
+    return {.runs_from = pauses_with(*hold_->renewer)};
+  }
   void on_start(const holder::Work& /*work*/, SimulatedCommand& processes) override {
     hold_->processes = processes.shared_from_this();
     hold_->script->script_.wake();
@@ -94,6 +102,14 @@ std::vector<lock::Token> ScriptHolds::tokens_of(const std::string& name) const {
   std::vector<lock::Token> tokens;
   for (const auto& hold : holds_ | std::views::reverse) {
     if (hold->has(name) && !hold->is_released) tokens.push_back(hold->grant.granted.token);
+  }
+  return tokens;
+}
+
+std::vector<lock::Token> ScriptHolds::unowned_tokens_of(const std::string& name) const {
+  auto tokens = tokens_of(name);
+  for (const auto& hold : holds_) {
+    if (hold->held.request.terms.owner.size() != 0) std::erase(tokens, hold->grant.granted.token);
   }
   return tokens;
 }

@@ -12,6 +12,9 @@
 
 namespace sim {
 
+// Returns CommandScript::runs_from for a command that is paused together with its machine.
+std::function<Time(Time)> pauses_with(Agent& machine);
+
 class ScriptHolds {
  public:
   // `on_stop` is called when a renewer has stopped the script.
@@ -26,6 +29,8 @@ class ScriptHolds {
   Task add(const ScriptCall& call, const holder::Grant& grant, const SimulatedProcess::Config& config);
   // Returns the holds of this name that the script has not released, the latest first.
   std::vector<lock::Token> tokens_of(const std::string& name) const;
+  // Returns those of them that no other script can share.
+  std::vector<lock::Token> unowned_tokens_of(const std::string& name) const;
   // Returns the holds that a request for these locks shows, so that the servers can detect a
   // deadlock.
   std::vector<lock::Token> tokens_beside(const holder::Settings& settings,

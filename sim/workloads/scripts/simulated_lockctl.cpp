@@ -10,6 +10,7 @@
 #include "core/holder/verbs/run.hpp"
 #include "core/holder/verbs/scheduled_call.hpp"
 #include "core/holder/verbs/single_request.hpp"
+#include "sim/workloads/request_checks.hpp"
 #include "sim/workloads/scripts/script_holds.hpp"
 #include "sim/workloads/simulated_renewer.hpp"
 
@@ -22,7 +23,9 @@ class ScriptCommand : public UserCommand {
   ScriptCommand(Agent& agent, const ScriptCall& call, CallObserver& observer)
       : agent_(agent), call_(call), observer_(observer) {}
 
-  CommandScript script(const holder::Work& /*work*/) override { return {call_.work.takes, call_.work.code}; }
+  CommandScript script(const holder::Work& /*work*/) override {
+    return {.runs_for = call_.work.takes, .code = call_.work.code, .runs_from = pauses_with(agent_)};
+  }
   void on_start(const holder::Work& work, SimulatedCommand& processes) override {
     if (!processes.was_started()) return;
     const auto& granted = work.granted;
@@ -108,10 +111,12 @@ class SimulatedCall : private holder::Shell {
     const auto& waited = attempt.value();
     ScriptShell::Result result{holder::exit_code_of(process_, waited, options, /*runs_command=*/false)};
     if (waited.verdict != holder::Verdict::granted) co_return result;
-    result.token = waited.grant.granted.token;
+    const auto& granted = waited.grant.granted;
     const auto config = config_of(request_);
     co_await holds_.add(request_.call, waited.grant, config);
-    result.stopped_at = holds_.stop_time_of_latest();
+    result.grant.names = holder::full_names_of(settings_, options, granted);
+    result.grant.token = granted.token;
+    result.grant.ended_at = holds_.stop_time_of_latest();
     co_return result;
   }
 
@@ -144,10 +149,9 @@ class SimulatedCall : private holder::Shell {
     CHECK(opened.ok());
   }
 
-  base::Task<int> conclude(const client::Outcome& outcome) {
-    if (holder::has_reply(outcome)) co_await process_.dismiss();
+  static int code_of(const client::Outcome& outcome) {
     const auto failure = holder::failure_code_of(outcome);
-    co_return failure ? *failure : holder::answer_code_of(base::get<lock::Reply>(outcome));
+    return failure ? *failure : holder::answer_code_of(base::get<lock::Reply>(outcome));
   }
 
   bool lacks_token() const { return !request_.call.token_variable.empty() && !request_.token; }
@@ -162,8 +166,12 @@ class SimulatedCall : private holder::Shell {
     }
     holder::Connection connection(process_);
     co_await open_for_request(connection);
+    const RequestChecks checks(process_.agent(), process_.checks().calls());
     const auto outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
-    co_return co_await conclude(outcome);
+    const int code = code_of(outcome);
+    checks.check_status({question, single.consistency}, outcome, code);
+    if (holder::has_reply(outcome)) co_await process_.dismiss();
+    co_return code;
   }
 
   base::Task<int> release_hold(holder::ReleaseOptions options) {
@@ -171,9 +179,13 @@ class SimulatedCall : private holder::Shell {
     if (request_.token) options.token = request_.token;
     holder::Connection connection(process_);
     co_await open_for_request(connection);
+    const RequestChecks checks(process_.agent(), process_.checks().calls());
     const auto result = co_await holder::release(*this, options);
+    const int code = code_of(result.outcome);
+    checks.check_release(options, holds_.unowned_tokens_of(options.name), code);
     if (holder::reply_as<lock::Released>(result.outcome)) holds_.on_released(result.token);
-    co_return co_await conclude(result.outcome);
+    if (holder::has_reply(result.outcome)) co_await process_.dismiss();
+    co_return code;
   }
 
   base::Task<client::Outcome> ask(const client::Question& question) override {

@@ -7,6 +7,8 @@ namespace sim {
 
 namespace {
 
+constexpr Duration kPhaseInterval = std::chrono::milliseconds(100);
+
 // 953000 as "0.953".
 std::string decimal(std::uint32_t ppm) {
   auto digits = std::to_string(ppm % 1'000'000);
@@ -23,29 +25,38 @@ Convergence::Convergence(const Scenario& scenario, const Agents& agents, Surroun
       agents_(agents),
       surroundings_(surroundings),
       faults_(faults),
-      surviving_(std::move(surviving)) {}
+      surviving_(std::move(surviving)),
+      scripts_(scenario, agents, surroundings.scripts, faults) {}
 
-void Convergence::end_timeline() {
+void Convergence::end_timeline(Time now) {
+  timeline_ended_ = now;
   const bool heals = scenario_.final_heal().has_value();
   surviving_.tell(heals ? "end of the timeline: all faults are healed" : "end of the timeline");
-  if (!scenario_.calms_down()) return;
   surviving_.on_calm();
   faults_.finish(heals);
+}
+
+std::optional<Duration> Convergence::time_to_work(Time now) {
+  // A fault that lasts longer counts as one without an end.
+  constexpr Duration kFaultsEndWithin = std::chrono::hours(1);
   // With the default heartbeat this is 75 s, which is longer than the tick interval.
   constexpr int kIdleHeartbeats = 1'500;
+  if (has_calmed_down_) return std::nullopt;
+  if (!timeline_ended_ && scripts_.prolongs_timeline(now)) return kPhaseInterval;
+  if (!timeline_ended_) end_timeline(now);
+  if (faults_.has_timed_fault() && now < *timeline_ended_ + kFaultsEndWithin) return kPhaseInterval;
+  if (scripts_.awaits_successors(now)) return kPhaseInterval;
+  has_calmed_down_ = true;
   if (scenario_.idle > Duration(0))
     faults_.idle_for(scenario_.idle, kIdleHeartbeats * scenario_.tuning.heartbeat);
+  const auto wait = scenario_.idle_phase() + scenario_.calm;
+  return wait > Duration(0) ? std::optional(wait) : std::nullopt;
 }
 
 bool Convergence::on_phase() {
-  constexpr auto kLook = std::chrono::milliseconds(100);
   auto& queue = surroundings_.queue;
   const auto now = queue.now();
-  if (!std::exchange(has_timeline_ended_, true)) {
-    end_timeline();
-    if (const auto wait = scenario_.idle_phase() + scenario_.calm; wait > Duration(0))
-      return queue.push(now + wait, {.kind = EventKind::phase}), false;
-  }
+  if (const auto wait = time_to_work(now)) return queue.push(now + *wait, {.kind = EventKind::phase}), false;
   if (!since_) {
     surroundings_.winding_down = true;
     for (const auto& agent : agents_) agent->on_winding_down();
@@ -55,18 +66,26 @@ bool Convergence::on_phase() {
     if (faults_.go_on()) surroundings_.experience.cut_off_outages(now);
     return true;
   }
-  return queue.push(now + kLook, {.kind = EventKind::phase}), false;
+  return queue.push(now + kPhaseInterval, {.kind = EventKind::phase}), false;
 }
 
 bool Convergence::is_over(Time now) {
-  const auto within = scenario_.checks.converge_within.value_or(scenario_.sim_limit + scenario_.overtime +
-                                                                scenario_.idle_phase() - *since_);
+  constexpr Duration kTimeToFinishMin = std::chrono::seconds(30);
+  const auto required = scenario_.checks.converge_within;
+  const auto left = scenario_.sim_limit - scenario_.timeline_ends() - scenario_.calm;
+  const auto within = required.value_or(std::max(left + scenario_.overtime, kTimeToFinishMin));
   // A server may be in repair when everything heals: what can be demanded only grows.
   if (demanded_.empty()) demand(now);
   if (clients_are_done() && !done_since_) done_since_ = now;
-  const bool is_done = faults_.go_on() && !scenario_.checks.converge_within ? has_work_ended() : all_done();
-  return (is_done && !surroundings_.scripts.awaits_takeover()) ||
-         now >= done_since_.value_or(demanded_since_.value_or(*since_)) + within;
+  has_converged_ = faults_.go_on() && !required ? has_work_ended() : all_done();
+  if (!has_converged_ && now < done_since_.value_or(demanded_since_.value_or(*since_)) + within) return false;
+  return (required && !has_converged_) || !scripts_.may_go_on(*since_, now);
+}
+
+bool Convergence::reaches(Place client, const std::vector<Place>& core) const {
+  return !core.empty() && std::ranges::all_of(core, [&](Place server) {
+    return surviving_.carries(client, server) && surviving_.carries(server, client);
+  });
 }
 
 // Of all clients, unless a fault goes on for ever; then of those that reach the whole core and are reached by
@@ -76,10 +95,7 @@ void Convergence::demand(Time now) {
   for (const auto& agent : agents_) {
     const auto place = agent->place();
     if (!faults_.go_on()) demanded_.insert(place);
-    const bool reached = std::ranges::all_of(core, [&](Place server) {
-      return surviving_.carries(place, server) && surviving_.carries(server, place);
-    });
-    if (!core.empty() && reached && !surviving_.is_stopped(place) && !faults_.is_out(place))
+    if (reaches(place, core) && !surviving_.is_stopped(place) && !faults_.is_out(place))
       demanded_.insert(place);
   }
   if (demanded_.empty()) return;
@@ -109,11 +125,27 @@ std::optional<std::string> Convergence::lack_of_input() const {
 }
 
 bool Convergence::all_done() const {
-  return clients_are_done() && surviving_.unsettled().empty();
+  return has_converged_ || (clients_are_done() && surviving_.unsettled().empty());
+}
+
+std::optional<Violation> Convergence::find_stuck() const {
+  // `converge_within` has ended the run early, and has excused the clients that have not finished.
+  if (scenario_.checks.converge_within && !has_converged_) return std::nullopt;
+  const auto core = surviving_.core();
+  return scripts_.find_stuck([&](Place client) { return reaches(client, core); });
 }
 
 std::optional<Violation> Convergence::judge() const {
   if (!scenario_.checks.converge_within || all_done()) return std::nullopt;
+  if (faults_.go_on() && !surviving_.has_majority()) {
+    Violation violation{"converge_within",
+                        "the clients wait for a majority of the servers, which a fault without "
+                        "an end has taken",
+                        {}};
+    for (const auto& [number, fault] : faults_.in_force())
+      violation.lines.push_back("still in force: " + fault);
+    return violation;
+  }
   if (demanded_.empty() || (faults_.go_on() && surviving_.core().empty()))
     return count(surroundings_.coverage, "liveness_not_demanded"), std::nullopt;
   Violation violation{"converge_within", "not all clients finished after the faults were healed", {}};

@@ -12,6 +12,7 @@
 #include "sim/client/agent.hpp"
 #include "sim/engine/violation.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/checks/script_endings.hpp"
 #include "sim/world/faults/faults.hpp"
 
 namespace sim {
@@ -26,6 +27,8 @@ struct Surviving {
   std::function<void(const std::string&)> tell;
   std::function<void()> on_calm;     // Disk errors must cease.
   std::function<bool()> can_decide;  // where no majority is left to stop is right
+  // Returns false if the faults in force leave no voter that reaches a majority.
+  std::function<bool()> has_majority;
 };
 
 class Convergence {
@@ -35,14 +38,17 @@ class Convergence {
   Convergence(const Scenario& scenario, const Agents& agents, Surroundings& surroundings, Faults& faults,
               Surviving surviving);
 
-  // Handles EventKind::phase. The timeline ends first, the clients then work for `calm`, and then they must
-  // finish. Returns true if the run is over, and otherwise schedules the next phase.
+  // Handles EventKind::phase. The timeline ends first, and then the faults that have a `for`. The clients
+  // work for `calm`, and then they must finish. Returns true if the run is over, and otherwise schedules the
+  // next phase.
   bool on_phase();
 
   bool has_begun() const { return since_.has_value(); }
   bool all_done() const;
   // Where convergence is asked for. Nothing: they did, or it can't be demanded.
   std::optional<Violation> judge() const;
+  // Returns a command line that can never finish. Requires that judge() has found nothing.
+  std::optional<Violation> find_stuck() const;
   // Returns why `converge_within` has had nothing to check, if a `heal` is missing.
   std::optional<std::string> lack_of_input() const;
 
@@ -53,14 +59,20 @@ class Convergence {
   void demand(Time now);
   bool clients_are_done() const;
   bool has_work_ended() const;
-  void end_timeline();
+  bool reaches(Place client, const std::vector<Place>& core) const;
+  void end_timeline(Time now);
+  // Returns how long the clients must keep working, or nullopt if they must finish now.
+  std::optional<Duration> time_to_work(Time now);
 
   const Scenario& scenario_;
   const Agents& agents_;
   Surroundings& surroundings_;
   Faults& faults_;
   Surviving surviving_;
-  bool has_timeline_ended_ = false;
+  ScriptEndings scripts_;
+  std::optional<Time> timeline_ended_;
+  bool has_calmed_down_ = false;
+  bool has_converged_ = false;
   std::optional<Time> since_;
   std::set<Place> demanded_;  // clients that must come to their end
   std::optional<Time> demanded_since_;

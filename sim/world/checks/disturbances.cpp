@@ -124,6 +124,21 @@ void Disturbances::look_at_cluster() {
   set(kNobody, "a server's clock was wrong", std::ranges::any_of(deployment_.servers, is_wrong), Kind::time);
 }
 
+std::vector<std::string> Disturbances::wrong_clocks() const {
+  std::vector<std::string> lines;
+  const auto add = [&](Place place, std::int64_t drift, std::int64_t allowed) {
+    if (std::abs(drift) <= allowed) return;
+    lines.push_back("drift: the clock of " + Faults::name_of(place, run_.scenario.machines()) + " is " +
+                    std::to_string(std::abs(drift)) + (drift < 0 ? " ppm slow" : " ppm fast") +
+                    ", and leases allow " + std::to_string(allowed));
+  };
+  for (const auto& server : deployment_.servers)
+    add(server->place(), server->clock().drift_ppm(), run_.scenario.tuning.clock_drift_ppm);
+  for (const auto& agent : deployment_.clients.agents())
+    add(agent->place(), agent->clock().drift_ppm(), kDriftPpmMax);
+  return lines;
+}
+
 void Disturbances::look_at_client(const Agent& agent) {
   const auto client = agent.place();
   const auto reaches_leaders = [&](Place place) {
@@ -157,7 +172,7 @@ void Disturbances::look_at_client(const Agent& agent) {
 bool Disturbances::has_topology_changed() {
   std::swap(topology_, former_topology_);
   topology_ = {faults_.changes(), deployment_.network.changes(),
-               deployment_.membership.configuration().members.size()};
+               deployment_.membership.configuration().members.size(), deployment_.clients.agents().size()};
   for (const auto& [group, leader] : leaders_) topology_.push_back(leader);
   for (const auto& server : deployment_.servers)
     topology_.push_back(2 * server->epoch() + (deployment_.membership.is_member(server->id()) ? 1 : 0));

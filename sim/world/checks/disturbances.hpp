@@ -41,6 +41,8 @@ class Disturbances {
   // Returns the spans of this client, and those of all, that reach into the given time, by their start.
   std::vector<Span> of(Place client, Time from, Time until) const;
   Useless useless_servers(Place client, Time at) const;
+  // Describes each clock that drifts further than leases allow.
+  std::vector<std::string> wrong_clocks() const;
   // Returns the working leader of each group. It is empty if one has none.
   const std::map<host::GroupId, Place>& leaders() const { return leaders_; }
 

@@ -79,17 +79,19 @@ Violation missed_limit(const Scenario& scenario, const Bound& bound, const Limit
 
 const char* remedy_of(const Scenario& scenario, const CutOff& cut) {
   if (cut.needs_longer_wait) return "let another line wait longer for the lock";
-  if (cut.needs_end_of_fault) return "give the fault an end with 'for', or a step 'heal'";
-  if (cut.needs_longer_timeline) return "end the timeline later, with a step 'heal' or limits.sim";
-  if (scenario.checks.converge_within) return "raise converge_within and limits.sim";
-  return scenario.final_heal() ? "raise limits.sim"
-                               : "raise limits.sim, and end the timeline before it with a step 'heal'";
+  if (scenario.checks.converge_within && !cut.needs_end_of_fault)
+    return "raise converge_within and limits.sim";
+  return "give the fault an end with 'for', or a step 'heal'";
 }
 
-const char* blame_for(const WorkOverlap& overlap) {
+std::string blame_for(const WorkOverlap& overlap, const Scenario& scenario) {
+  const auto& culprit = overlap.culprit();
+  if (!culprit.token)
+    return "the script caused it: " + Faults::name_of(culprit.place, scenario.machines()) +
+           " continued although its `acquire` " + culprit.failure + "; write `lockctl acquire … || exit`";
   if (!overlap.had_hold_ended) return "lockd caused it: it granted the lock while the first hold existed";
-  if (overlap.is_guarded)
-    return "the first hold had ended, and its machine did not stop the work in time, as after a suspension "
+  if (culprit.is_guarded)
+    return "the first hold had ended, and its machine did not stop the work in time, as after a pause "
            "or with a wrong clock; protect the resource with `lockctl fence`";
   return "the script caused it: its hold had ended, and nothing stops the work after `acquire -t` or with "
          "--on-lost warn; use `lockctl run`, or a longer lease";
@@ -102,13 +104,14 @@ void check_overlaps(RunContext& run, const Surroundings& clients) {
   const auto overlaps = clients.scripts.overlaps(run.queue.now());
   if (overlaps.empty()) return;
   const auto& first = overlaps.front();
-  const auto until = base::format_duration(std::chrono::ceil<std::chrono::milliseconds>(first.until));
+  const auto until = base::format_duration(std::chrono::ceil<std::chrono::milliseconds>(first.earlier.ended));
+  const Moment later{first.later.place, first.later.started};
   run.status.fail(
       {"overlap",
-       moment_text(run.scenario, first.later, " began its work under " + first.name + " at ") + ", while " +
+       moment_text(run.scenario, later, " began its work under " + first.name + " at ") + ", while " +
            Faults::name_of(first.earlier.place, run.scenario.machines()) + " worked under it until " + until,
-       {blame_for(first), R"(to allow it, write "expect": {"overlaps": {"min": 0}})"}},
-      {first.later.at, first.later.place});
+       {blame_for(first, run.scenario), R"(to allow it, write "expect": {"overlaps": {"min": 0}})"}},
+      {later.at, later.place});
 }
 
 void observe_clients(RunContext& run, Surroundings& clients) {

@@ -56,14 +56,22 @@ bool is_too_distant(const Scenario& scenario, Place client) {
 HarmChecks::HarmChecks(RunContext& run, Deployment& deployment, const Faults& faults)
     : run_(run),
       deployment_(deployment),
+      faults_(faults),
       trip_(longest_step(run.scenario)),
-      disturbances_(run, deployment, faults, trip_) {
+      disturbances_(run, deployment, faults, trip_),
+      expiries_(std::chrono::milliseconds(250) + 8 * trip_ + 2 * run.scenario.tuning.heartbeat) {
   deployment.surroundings.on_refusal = [this](Place client, const lock::Refused& refused) {
-    const char* lack = missing_cause(refused, client, run_, deployment_);
+    const char* lack = missing_cause(refused, client, run_, deployment_, [this] {
+      return last_fault_ + kAftermath < run_.queue.now() && has_been_calm(kAftermath);
+    });
     if (lack == nullptr) return;
     const auto now = run_.queue.now();
     judge({client, now, now, " was refused (" + refused.text() + ")", lack, Harm::Needs::nothing});
   };
+}
+
+bool HarmChecks::has_been_calm(Duration time) const {
+  return disturbances_.of(kNobody, run_.queue.now() - time, run_.queue.now()).empty();
 }
 
 // All tolerances follow from the client's timeouts and the scenario's latencies.
@@ -173,8 +181,22 @@ void HarmChecks::look_at_logs(Debts& debts) {
   }
 }
 
+void HarmChecks::look_at_expiries() {
+  const auto now = run_.queue.now();
+  std::vector<const node::Node*> leaders;
+  if (has_been_calm(now - (next_survey_ - kSurveyInterval))) {
+    for (const auto& [group, leader] : disturbances_.leaders())
+      leaders.push_back(&deployment_.servers.at(leader).replica(group)->node());
+  }
+  if (const auto late = expiries_.look(leaders, now))
+    run_.status.fail(
+        {"harm_explained", *late + ", but still exists at " + rounded(now) + " in an undisturbed cluster"},
+        {now});
+}
+
 void HarmChecks::after_event(bool has_world_changed) {
   if (!disturbances_.look(has_world_changed)) return;
+  if (faults_.any_in_force()) last_fault_ = run_.queue.now();
   for (const auto& harm : deployment_.surroundings.experience.take_harms()) {
     judge(harm);
     if (harm.what == kCommandKilled) kills_.push_back(harm);
@@ -183,6 +205,7 @@ void HarmChecks::after_event(bool has_world_changed) {
       run_.log(Faults::name_of(harm.place, run_.scenario.machines()) + harm.what + ": " + cause);
   }
   if (!run_.scenario.checks.harm_explained || run_.queue.now() < next_survey_) return;
+  look_at_expiries();
   next_survey_ = run_.queue.now() + kSurveyInterval;
   Debts debts;
   look_at_clients(debts);

@@ -11,6 +11,7 @@
 
 #include "sim/engine/harm.hpp"
 #include "sim/world/checks/disturbances.hpp"
+#include "sim/world/checks/late_expiry.hpp"
 
 namespace sim {
 
@@ -23,6 +24,7 @@ class HarmChecks {
   void after_event(bool has_world_changed);
   // Adds the cause to each counted harm.
   void name_causes(Measured& measured) const;
+  std::vector<std::string> wrong_clocks() const { return disturbances_.wrong_clocks(); }
 
  private:
   using Debts = std::map<std::pair<Place, std::string>, Time>;  // since when, by machine and harm
@@ -35,11 +37,16 @@ class HarmChecks {
   void judge_debt(Debts& debts, Harm harm, Duration allowed);
   void look_at_clients(Debts& debts);
   void look_at_logs(Debts& debts);
+  void look_at_expiries();
+  bool has_been_calm(Duration time) const;
 
   RunContext& run_;
   Deployment& deployment_;
+  const Faults& faults_;
   Duration trip_;
   Disturbances disturbances_;
+  LateExpiry expiries_;
+  Time last_fault_{0};  // when one was last in force
   Time next_survey_{0};
   Debts debts_;
   std::vector<Harm> kills_;

@@ -68,4 +68,15 @@ std::vector<Place> connected_core(const raft::Configuration& members, const Heal
   return core;
 }
 
+bool has_majority(const raft::Configuration& members, const Health& health) {
+  return std::ranges::any_of(members.members, [&](const raft::Member& member) {
+    const auto one = health.place(member.id);
+    return health.works(one) && check::has_quorum(members, [&](raft::NodeId id) {
+             const auto other = health.place(id);
+             return one == other ||
+                    (health.works(other) && health.hears(one, other) && health.hears(other, one));
+           });
+  });
+}
+
 }  // namespace sim

@@ -20,5 +20,7 @@ struct Health {
 // is joint; empty where there is none, or where a voter outside hears and is heard by so many that it could
 // lead.
 std::vector<Place> connected_core(const raft::Configuration& members, const Health& health);
+// Returns whether some working voter has links in both directions to a quorum.
+bool has_majority(const raft::Configuration& members, const Health& health);
 
 }  // namespace sim

@@ -89,7 +89,8 @@ LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, Faults& 
                     .unsettled = [this] { return unfinished_work(); },
                     .tell = [this](const std::string& text) { run_.log(text); },
                     .on_calm = std::move(on_calm),
-                    .can_decide = [this] { return deployment_.membership.can_decide(); }}),
+                    .can_decide = [this] { return deployment_.membership.can_decide(); },
+                    .has_majority = [this] { return has_majority(); }}),
       progress_(longest_step(run.scenario), run.scenario.tuning.election_max),
       health_(run.scenario, deployment, longest_step(run.scenario)) {}
 
@@ -108,6 +109,20 @@ std::vector<Place> LivenessChecks::core() const {
   const auto is_in_core = [&](const Server& server) { return std::ranges::count(core, server.place()) > 0; };
   if (faults_.go_on() && (is_impaired() || !deployment_.membership.can_elect(is_in_core))) core.clear();
   return core;
+}
+
+bool LivenessChecks::has_majority() const {
+  const auto& members = deployment_.membership.configuration();
+  return sim::has_majority(members,
+                           {[&](raft::NodeId id) { return address_in(members.find(id)->address).place; },
+                            [&](Place place) { return !faults_.is_out(place); },
+                            [&](Place from, Place to) { return deployment_.network.carries(from, to); }});
+}
+
+bool LivenessChecks::must_serve(Place server) const {
+  const auto& membership = deployment_.membership;
+  return deployment_.reaches(server, stable_period().core) && membership.can_decide() &&
+         membership.is_member(deployment_.servers.at(server).id());
 }
 
 bool LivenessChecks::is_impaired() const {
@@ -174,6 +189,12 @@ std::vector<std::string> LivenessChecks::unfinished_work() {
 }
 
 void LivenessChecks::check_convergence() {
+  check_finished();
+  if (run_.status.failed() || run_.status.inconclusive() || !deployment_.membership.can_decide()) return;
+  if (auto stuck = convergence_.find_stuck()) run_.status.fail(std::move(*stuck), {});
+}
+
+void LivenessChecks::check_finished() {
   const auto within = run_.scenario.checks.converge_within;
   if (!deployment_.membership.can_decide() && within && !convergence_.all_done()) return check_safe_stop();
   auto found = convergence_.judge();
@@ -184,7 +205,8 @@ void LivenessChecks::check_convergence() {
   if (has_new_leader && !found->lines.empty() && found->lines == leftovers(run_.scenario, deployment_))
     return run_.count("liveness_not_demanded");
   const auto longest_wait = run_.scenario.longest_wait();
-  if (longest_wait < *within || std::ranges::all_of(deployment_.clients.agents(), &Agent::done))
+  if (longest_wait < *within || !has_majority() ||
+      std::ranges::all_of(deployment_.clients.agents(), &Agent::done))
     return run_.status.fail(std::move(*found));
   run_.status.set_inconclusive("clients may hold a lock for " + base::format_duration(longest_wait) +
                                ", so they need not all finish within " + base::format_duration(*within));

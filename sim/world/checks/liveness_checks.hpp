@@ -30,7 +30,12 @@ class LivenessChecks {
   void check_convergence();
   std::optional<std::string> lack_of_input() const { return convergence_.lack_of_input(); }
 
+  // Returns true if nothing keeps that server from serving a request.
+  bool must_serve(Place server) const;
+
  private:
+  void check_finished();
+  bool has_majority() const;
   // Returns the servers that Raft guarantees to make progress (connected_core), if there are any.
   std::vector<Place> core() const;
   // Returns true if a fault slows the cluster down, or confuses its clients.

@@ -48,14 +48,15 @@ const char* lack_unless(bool has_cause, const char* lack) {
 }  // namespace
 
 const char* missing_cause(const lock::Refused& refused, Place client, const RunContext& run,
-                          const Deployment& deployment) {
+                          const Deployment& deployment, const std::function<bool()>& has_recovered) {
   const auto& scenario = run.scenario;
   const auto& world = deployment.surroundings;
   switch (refused.code) {
     using enum lock::Code;
     case disk_full:
     case server_disk_full:
-      return lack_unless(has_had_full_disk(scenario, deployment), "no disk has been full");
+      if (!has_had_full_disk(scenario, deployment)) return "no disk has been full";
+      return lack_unless(deployment.disk_faults.full_at || !has_recovered(), "every disk has long had space");
     case paced:
       if (starts_near_an_epoch(scenario)) return nullptr;
       [[fallthrough]];
@@ -67,6 +68,8 @@ const char* missing_cause(const lock::Refused& refused, Place client, const RunC
     case waiter_disconnected:
       return lack_unless(run.coverage.contains("waiters_withdrawn"), "no waiter has lost its connection");
     case keys_are_moving:
+      if (scenario.checks.names_move && has_recovered()) return "the last move has long ended";
+      [[fallthrough]];
     case move_aborted:
     case keys_in_several_groups:
       return lack_unless(scenario.checks.names_move, "no names move between groups");

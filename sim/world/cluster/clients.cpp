@@ -78,17 +78,25 @@ void Clients::build(RandomStreams& streams, Orders& orders, Site& site) {
                                               Clock(queue, drawn.offset, drawn.drift_ppm, drawn.wall_offset),
                                               std::move(program)));
   }
-  // Partitions never separate the operator from a server.
-  if (scenario_.has_operator()) {
-    auto& draws = streams.stream("operator");
-    Agent::Made made{machines + scenario_.clients, "operator", draws.next(), draws};
-    if (scenario_.has_accounts()) made.account = lock::kLocalRoot;
-    agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_, Clock(queue, Duration(0), 0),
-                                              make_operator(orders, site, surroundings_.coverage)));
-  }
+  if (scenario_.has_operator()) add_operator(make_operator(orders, site, surroundings_.coverage), streams);
   const bool floods = std::ranges::any_of(
       scenario_.timeline, [](const Step& step) { return base::holds_alternative<Flood>(step.action); });
   if (floods) crowd_.build(streams, machines + scenario_.clients + 1);
+}
+
+// Partitions never separate the operator from a server.
+void Clients::add_operator(std::unique_ptr<Program> program, RandomStreams& streams) {
+  auto& draws = streams.stream("operator");
+  Agent::Made made{scenario_.machines() + scenario_.clients, "operator", draws.next(), draws};
+  if (scenario_.has_accounts()) made.account = lock::kLocalRoot;
+  agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_,
+                                            Clock(surroundings_.queue, Duration(0), 0), std::move(program)));
+}
+
+void Clients::start_beside_operator(std::unique_ptr<Program> program, RandomStreams& streams) {
+  if (scenario_.has_operator()) return agents_.back()->spawn(std::move(program));
+  add_operator(std::move(program), streams);
+  agents_.back()->start();
 }
 
 Agent& Clients::at(Place place) const {

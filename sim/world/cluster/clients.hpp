@@ -41,8 +41,12 @@ class Clients {
 
   // Starts all clients except the crowd.
   void start();
+  // Starts a program on the operator's machine, which no partition cuts off.
+  void start_beside_operator(std::unique_ptr<Program> program, RandomStreams& streams);
 
  private:
+  void add_operator(std::unique_ptr<Program> program, RandomStreams& streams);
+
   const Scenario& scenario_;
   Surroundings& surroundings_;
   Agents agents_;  // by place, the operator last

@@ -368,7 +368,7 @@ void Faults::put_to_sleep(Active& active) {
     }
   }
   network_.cut(active.cut);
-  for (const auto place : active.targets) stage_.suspend(place);
+  for (const auto place : active.targets) stage_.pause(place);
 }
 
 bool Faults::lay_on(const DiskAction& disk, std::vector<Place>& targets) {
@@ -424,7 +424,7 @@ bool Faults::is_kept_down(Place place) const {
 
 void Faults::end(const Active& active) {
   ++changes_;
-  if (active.deed && !finished_) (*deeds_)[*active.deed].ended = queue_.now();
+  if (active.deed) (*deeds_)[*active.deed].ended = queue_.now();
   if (active.exposure && !has_lasting_effect(active.action))
     exposures_[*active.exposure].until = queue_.now();
   base::visit(Overload{
@@ -506,6 +506,10 @@ bool Faults::is_out(Place place) const {
   });
 }
 
+bool Faults::has_timed_fault() const {
+  return std::ranges::any_of(active_, [](const auto& entry) { return !entry.second.is_endless; });
+}
+
 bool Faults::awaits_heal() const {
   return std::ranges::any_of(
       active_, [](const auto& entry) { return entry.second.is_endless && !entry.second.forever; });
@@ -514,6 +518,7 @@ bool Faults::awaits_heal() const {
 void Faults::finish(bool heals) {
   finished_ = true;
   if (!heals) return;
+  for (auto& [number, active] : active_) active.deed.reset();
   heal();
   for (Place place = 0; place < stage_.machines() + stage_.clients(); ++place) stage_.restart(place);
 }

@@ -40,7 +40,6 @@ class Stage {
   // While it is down. Of a simulated world.
   virtual void give_another_address(Place) {}
   virtual void pause(Place place) = 0;
-  virtual void suspend(Place place) { pause(place); }
   virtual void resume(Place place) = 0;
   virtual void jump(Place place, Duration by) = 0;
   virtual void jump_wall(Place place, Duration by) = 0;
@@ -119,6 +118,8 @@ class Faults {
   void finish(bool heals);
   // After the timeline: whether some fault has not ended.
   bool go_on() const { return !active_.empty(); }
+  // Returns true if a fault is in force that will end by itself.
+  bool has_timed_fault() const;
   // Returns true if a crash, a pause or a suspension without `for` stops this machine.
   bool is_out(Place place) const;
   // Returns true if only a `heal` would end a fault that is in force and is not marked as permanent.

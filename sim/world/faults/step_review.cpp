@@ -56,12 +56,14 @@ bool is_crash_between_work(const Step& step, const Exposure& exposure, const Wor
 }
 
 std::set<std::uint64_t> steps_that_met_work(const Scenario& scenario, const Faults& faults,
-                                            const WorkLog& work) {
+                                            const Surroundings& clients) {
+  const auto& work = clients.work;
   std::set<std::uint64_t> met;
   for (const auto& one : faults.exposures()) {
     if (met.contains(one.step)) continue;
     if (work.has_work(one.clients, one.from, one.until) ||
-        is_crash_between_work(scenario.timeline[one.step], one, work))
+        is_crash_between_work(scenario.timeline[one.step], one, work) ||
+        clients.scripts.has_kept_hold(one.clients, one.from, one.until))
       met.insert(one.step);
   }
   return met;
@@ -81,7 +83,7 @@ StepReview review_steps(const Scenario& written, const Scenario& variant, const 
   // A scenario without any work examines only the servers.
   const bool has_work = std::ranges::any_of(
       written.workload, [](const Workload& entry) { return entry.tuning.program != "idle"; });
-  const auto met = steps_that_met_work(variant, faults, clients.work);
+  const auto met = steps_that_met_work(variant, faults, clients);
   const auto add = [&](const Step& step, std::vector<std::string>& list) {
     const auto label = step_label(step);
     if (std::ranges::find(list, label) == list.end()) list.push_back(label);

@@ -94,6 +94,7 @@ struct RunRecord {
   std::vector<RecordedMessage> messages;    // by time
   std::vector<RecordedHold> believed;
   std::vector<RecordedHold> granted;
+  std::vector<RecordedHold> work;  // of command lines; the token is 0 if the lock was not granted
   // The states in which a role, a term or a vote changed, or entries were overwritten.
   std::vector<ServerState> roles;
   std::vector<CountedEvent> counted;

@@ -208,6 +208,10 @@ void RunRecorder::finish(bool has_failed, Moment failure) {
     record_.failure = failure.at > Time(0) || failure.place != kNobody ? failure.at : record_.end;
     record_.failed_at = failure.place;
   }
+  for (const auto& span : world_.deployment.surroundings.scripts.spans(record_.end)) {
+    for (const auto& name : span.names)
+      record_.work.push_back({span.place, name, span.token.value, span.started, span.ended});
+  }
   record_.client_names = world_.deployment.history.names();
   for (const auto& [session, client] : world_.deployment.surroundings.sessions)
     record_.sessions[session.value] = client;

@@ -214,13 +214,6 @@ lockd_library(sim/shrink LINKS sim_campaign)
 lockd_library(sim/explain LINKS sim_shrink)
 lockd_library(sim/explore LINKS sim_machine sim_invariants)
 lockd_library(sim/real LINKS sim_world net_process net_relay)
-# `raftsim schema` prints the file that editors read.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS scenarios/scenario.jsonschema)
-file(READ scenarios/scenario.jsonschema SCENARIO_SCHEMA)
-file(CONFIGURE OUTPUT sim/scenario/scenario_schema.inc CONTENT "R\"json(@SCENARIO_SCHEMA@)json\"" @ONLY)
-set_source_files_properties(${PROJECT_SOURCE_DIR}/sim/scenario/scenario_schema.cpp PROPERTIES
-  OBJECT_DEPENDS ${PROJECT_BINARY_DIR}/sim/scenario/scenario_schema.inc)
-target_include_directories(sim_scenario PRIVATE ${PROJECT_BINARY_DIR})
 
 # One program a folder: the sources in and below cli/NAME/, all but main.cpp in a library, for tests to link.
 function(lockd_program name)

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,13 @@
 namespace sim {
 
 using Coverage = std::map<std::string, std::uint64_t, std::less<>>;
+
+struct Counter {
+  const char* name;
+  const char* description;
+  bool of_faults = false;
+};
+std::span<const Counter> counter_table();
 
 // Every counter there is: what a scenario's `require` may name.
 const std::vector<std::string>& counters();

@@ -22,6 +22,7 @@ struct Figure {
   const char* name;   // in scenarios and in JSON
   const char* label;  // in text
   FigureKind kind;
+  const char* description = "";
   bool is_harm = true;           // The highest value is the worst one.
   std::uint32_t percentile = 0;  // of the waits
 };
@@ -29,18 +30,38 @@ struct Figure {
 inline constexpr const char* kOverlaps = "overlaps";
 
 inline constexpr std::array kFigures{
-    Figure{"locks_granted", "locks granted", FigureKind::count, false},
-    Figure{"leases_lost", "leases lost", FigureKind::count},
-    Figure{"commands_killed", "commands killed", FigureKind::count},
-    Figure{"jobs_doubled", "jobs doubled", FigureKind::count},
-    Figure{"jobs_missed", "jobs missed", FigureKind::count},
-    Figure{kOverlaps, "overlaps", FigureKind::count},
-    Figure{"median_wait", "median wait", FigureKind::median_time, true, 50},
-    Figure{"p90_wait", "p90 wait", FigureKind::percentile_time, true, 90},
-    Figure{"p99_wait", "p99 wait", FigureKind::percentile_time, true, 99},
-    Figure{"longest_wait", "longest wait", FigureKind::longest_time},
-    Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time},
-    Figure{"longest_takeover", "longest takeover", FigureKind::longest_time}};
+    Figure{"locks_granted", "locks granted", FigureKind::count,
+           "Grants of a lock or of a run of a job, for each name.", false},
+    Figure{"leases_lost", "leases lost", FigureKind::count,
+           "Holds that a client had received, and that ended because their lease or their session expired, "
+           "also after a crash of that client."},
+    Figure{"commands_killed", "commands killed", FigureKind::count,
+           "Commands that `lockctl` stopped because their lock was lost or about to be."},
+    Figure{"jobs_doubled", "jobs doubled", FigureKind::count,
+           "Jobs whose command succeeded again, because an earlier success was not recorded."},
+    Figure{"jobs_missed", "jobs missed", FigureKind::count,
+           "Times of `cron`, or periods of a job, within the timeline for which no work succeeded. Work "
+           "that starts more than a minute early does not count. For `scheduled`, the timeline must have a whole period."},
+    Figure{
+        kOverlaps, "overlaps", FigureKind::count,
+        "Starts of work under an exclusive lock while other work still runs under it, or under a semaphore "
+        "whose slots are all in use. Without this key, one is a violation; `{\"min\": 0}` allows any."},
+    Figure{"median_wait", "median wait", FigureKind::median_time,
+           "Median time from a request or a call of `lockctl` to its grant, or to the result of another run "
+           "of the job.",
+           true, 50},
+    Figure{"p90_wait", "p90 wait", FigureKind::percentile_time, "The 90th percentile of those times.", true,
+           90},
+    Figure{"p99_wait", "p99 wait", FigureKind::percentile_time, "Their 99th percentile.", true, 99},
+    Figure{"longest_wait", "longest wait", FigureKind::longest_time,
+           "The longest such time, also of requests that gave up or never ended."},
+    Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time,
+           "Longest time that a client waited for any reply, over all of its attempts. A place in a queue "
+           "counts as a reply."},
+    Figure{"longest_takeover", "longest takeover", FigureKind::longest_time,
+           "Longest time from the crash, the kill or the pause of a command to the start of the first "
+           "one after its hold has ended. It counts only if another start waits for that lock, or is still "
+           "to come."}};
 
 // The values by the figures' names. A time is in milliseconds. A value is absent if nothing was measured.
 using Figures = Coverage;

@@ -21,16 +21,8 @@ const std::map<std::string, bool Checks::*> kDefaultChecks = {
 const std::map<std::string, std::string> kCheckValues = {
     {"availability_min", "0.5"}, {"converge_within", R"("15s")"}, {kLinearizable, R"("*")"}};
 
-template <class Value>
-std::vector<std::string> check_names(const std::map<std::string, Value>& checks) {
-  std::vector<std::string> names;
-  names.reserve(checks.size());
-  for (const auto& [name, value] : checks) names.push_back(name);
-  return names;
-}
-
 void read_check_name(const Field& field, Checks& checks) {
-  auto known = check_names(kDefaultChecks);
+  auto known = syntax::names_in(kDefaultChecks);
   known.insert(known.end(), {"converge_within", "availability_min"});
   const auto name = field.name("check", known);
   if (kCheckValues.contains(name))
@@ -44,7 +36,7 @@ void read_check_values(const Field& field, Checks& checks) {
       value.fail("this check takes no value: write \"" + key + "\" alone");
     checks.listed.insert(key);
   }
-  field.only(check_names(kCheckValues));
+  field.only();
   if (const auto f = field.find(kLinearizable)) checks.patterns.push_back(f->text());
   if (const auto f = field.find("converge_within")) checks.converge_within = f->duration();
   if (const auto f = field.find("availability_min")) checks.availability_min_ppm = f->ppm();
@@ -99,12 +91,37 @@ void read_checks(const Field& root, Scenario& scenario) {
     for (const auto& check : list->elements()) {
       if (check.text() == "overlap")
         check.fail(R"(to allow overlapping work, write "expect": {"overlaps": {"min": 0}})");
-      const auto name = check.name("check", check_names(kDefaultChecks));
+      const auto name = check.name("check");
       if (checks.listed.contains(name)) check.fail("'checks' lists " + name + " too; remove one of the two");
       skip_check(name, checks);
     }
   }
   settle_history_checks(root, scenario);
 }
+
+namespace syntax {
+
+Type checks_type() {
+  auto plain = names_in(kDefaultChecks);
+  std::erase(plain, kLinearizable);
+  const auto with_values = object({
+      {kLinearizable, text(),
+       "Names that some client must acquire or write. * matches any characters. All names are checked."},
+      {"converge_within", duration(),
+       "Time in which the clients must finish after the timeline. The servers then have the same time to "
+       "converge."},
+      {"availability_min", probability(),
+       "Minimum share of 100ms slots in which some client gets a reply, including during faults. Slots in "
+       "which no client waits for a server do not count."},
+  });
+  return array_of(one_of({choice(plain), with_values}));
+}
+
+Type skip_type() {
+  return array_of(choice(names_in(kDefaultChecks)))
+      .examples(R"(["each_once", "fence_monotonic_at_store", "harm_explained", "stale_reads"])");
+}
+
+}  // namespace syntax
 
 }  // namespace sim

@@ -9,4 +9,9 @@ namespace sim {
 // Requires that `cluster` and `workload` have been read.
 void read_checks(const Field& root, Scenario& scenario);
 
+namespace syntax {
+Type checks_type();
+Type skip_type();
+}  // namespace syntax
+
 }  // namespace sim

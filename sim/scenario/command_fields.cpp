@@ -9,8 +9,6 @@
 namespace sim {
 namespace {
 
-constexpr std::int64_t kCountedClientsMax = 1000;
-
 bool is_count(const Field& field) {
   return !field.is_string() && !field.is_array() && !field.is_object();
 }

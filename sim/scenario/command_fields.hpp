@@ -7,6 +7,7 @@
 
 namespace sim {
 
+inline constexpr std::int64_t kCountedClientsMax = 1000;
 // A scenario without a workload has this many clients until --copies sets their number.
 inline constexpr std::uint32_t kProgramCopiesMax = 100;
 

@@ -1,5 +1,7 @@
 #include "sim/scenario/disk_fields.hpp"
 
+#include "sim/scenario/node_selectors.hpp"
+
 namespace sim {
 
 namespace {
@@ -25,8 +27,7 @@ const std::vector<std::pair<std::string, How>>& ways() {
 }  // namespace
 
 void read_disk(const Field& field, StoreKind store, DiskFaults& faults) {
-  field.only({"latency", "lost", "torn", "rot", "read_error", "write_error", "fsync_error", "power_cut",
-              "full_at", "budget", "forgets_votes", "nodes"});
+  field.only();
   if (const auto f = field.find("latency")) faults.latency_ns = f->durations();
   const auto rate = [&](const char* key, std::uint32_t& into, bool files_only) {
     const auto f = field.find(key);
@@ -41,21 +42,21 @@ void read_disk(const Field& field, StoreKind store, DiskFaults& faults) {
   rate("write_error", faults.write_error, false);
   rate("fsync_error", faults.sync_error, false);
   rate("power_cut", faults.power_cut, true);
-  if (const auto f = field.find("full_at"))
-    faults.full_at = static_cast<std::uint64_t>(f->integer(kLeastBytes, kMostBytes));
+  if (const auto f = field.find("full_at")) faults.full_at = static_cast<std::uint64_t>(f->integer());
   if (const auto f = field.find("forgets_votes")) faults.forgets_votes = f->truth();
-  if (const auto f = field.find("budget"))
-    faults.recoverable = f->name("budget", {"recoverable", "none"}) == "recoverable";
+  if (const auto f = field.find("budget")) faults.recoverable = f->name("budget") == "recoverable";
+}
+
+std::vector<std::string> disk_fault_names() {
+  return syntax::names_in(ways());
 }
 
 DiskAction read_disk_action(const Field& field, std::vector<std::string>& keys) {
   DiskAction action;
   keys.emplace_back("how");
-  std::vector<std::string> names;
-  for (const auto& way : ways()) names.push_back(way.first);
   const auto f = field.need("how");
   if (!f) return action;
-  const auto name = f->name("disk fault", names);
+  const auto name = f->name("disk fault", disk_fault_names());
   for (const auto& way : ways()) {
     if (way.first == name) action.how = way.second;
   }
@@ -69,5 +70,42 @@ void check_disk_action(const Field& field, StoreKind store, const DiskAction& ac
     lasts->fail("'for' is not allowed with 'rot', because corruption is permanent");
   if (action.how != How::rot && !lasts) field.fail("'for' is missing: a disk fault needs a duration");
 }
+
+namespace syntax {
+
+Type disk_type() {
+  const auto own = object({
+      {"latency", durations(), "Latency of a sync on these disks, drawn per sync.", kRequired},
+  });
+  const auto nodes =
+      map_of(own).with("propertyNames", places_type()).examples(R"({"server:1": {"latency": "300ms"}})");
+  return object({
+      {"latency", durations(),
+       "Latency of a sync, drawn per sync. Default: log-normal with median 0.5ms and p99 5ms."},
+      {"lost", probability(),
+       "Probability that an unsynced write is lost when the power fails. Default: 0.5."},
+      {"torn", probability(),
+       "Probability that a surviving unsynced write is torn by sector when the power fails. Requires `store` "
+       "sqlite. Default: 0.25."},
+      {"rot", probability(),
+       "Probability that a bit of a synced write is flipped after a later sync of the same file. Default: "
+       "0."},
+      {"read_error", probability(), "Probability that a read fails. Default: 0."},
+      {"write_error", probability(), "Probability that a write fails. Default: 0."},
+      {"fsync_error", probability(), "Probability that a sync fails. Default: 0."},
+      {"power_cut", probability(),
+       "Probability of a power failure during each file system call. Requires `store` sqlite. Default: 0."},
+      {"full_at", integer(kLeastBytes, kMostBytes), "Capacity of each disk in bytes. Default: unlimited."},
+      {"budget", choice({"recoverable", "none"}),
+       "Whether corruption always leaves a majority of the voters with readable disks. Default: "
+       "recoverable."},
+      {"forgets_votes", boolean(),
+       "Whether a restarted server has lost its vote. Raft does not tolerate this, so `raft_invariants` "
+       "fails. Default: false."},
+      {"nodes", nodes, "Overrides for individual disks, keyed by `server:1` or `zone:a`. Default: none."},
+  });
+}
+
+}  // namespace syntax
 
 }  // namespace sim

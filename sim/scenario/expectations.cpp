@@ -130,7 +130,7 @@ void warn_of_zones(const Scenario& scenario, std::vector<std::string>& warnings)
 }  // namespace
 
 void read_expect(const Field& field, Scenario& scenario) {
-  if (field.is_string()) return (void)field.name("expectation", {"pass"});
+  if (field.is_string()) return (void)field.name("expectation");
   std::vector<std::string> known{"fail"};
   for (const Figure& figure : kFigures) known.emplace_back(figure.name);
   const auto exit_keys = exit_keys_of(scenario);
@@ -151,13 +151,7 @@ void read_expect(const Field& field, Scenario& scenario) {
     }
     if (name == kOverlaps) scenario.checks.overlap = false;
   }
-  if (const auto check = field.find("fail")) {
-    scenario.expect_fail =
-        check->name("check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
-                              "each_once", "converge_within", "progress", "availability_min",
-                              "store_recovered", "commands", "core_check", "access", "redis",
-                              "harm_explained", "overlap", "stuck_command", "final_requests"});
-  }
+  if (const auto check = field.find("fail")) scenario.expect_fail = check->name("check");
 }
 
 std::vector<std::string> warnings_about(const Scenario& scenario) {
@@ -185,5 +179,49 @@ std::vector<std::string> warnings_about(const Scenario& scenario) {
   warn_of_zones(scenario, warnings);
   return warnings;
 }
+
+namespace syntax {
+
+namespace {
+
+Type bound_type(const Type& value) {
+  return object({{"min", value, "Lowest value that a seed may have."},
+                 {"max", value, "Highest value that a seed may have."}})
+      .with(R"("minProperties": 1)");
+}
+
+}  // namespace
+
+Type expect_type() {
+  const auto count_bound = one_of({times(), bound_type(times())}).defined_as("count_bound");
+  const auto time_bound = bound_type(duration()).defined_as("time_bound");
+  const auto exit_bound =
+      one_of({array_of(integer(0, 255), 1), map_of(count_bound).with(R"("minProperties": 1)")})
+          .examples(R"([0, 124], {"122": {"max": 1}})")
+          .defined_as("exit_bound");
+  std::vector<Key> keys;
+  keys.reserve(kFigures.size() + 2);
+  for (const auto& figure : kFigures)
+    keys.push_back(
+        {figure.name, figure.kind == FigureKind::count ? count_bound : time_bound, figure.description});
+  keys.push_back(
+      {kExitCodes, exit_bound,
+       "The exit codes that the command lines may have, such as `[0, 124]`, or the number of exits for each "
+       "code, such as `{\"122\": 0}`. As `workload[0].exit_codes`, it concerns that entry's line alone."});
+  keys.push_back({"fail",
+                  choice({"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
+                          "each_once", "converge_within", "progress", "availability_min", "store_recovered",
+                          "commands", "core_check", "access", "redis", "harm_explained", "overlap",
+                          "stuck_command", "final_requests"}),
+                  "At least one seed must violate this check, and no seed may violate another."});
+  const auto limits = object(std::move(keys))
+                          .with("additionalProperties", count_bound)
+                          .with(R"(^workload\[[0-9]+\]\.exit_codes$)", exit_bound)
+                          .with(R"("minProperties": 1)");
+  return one_of({choice({"pass"}), limits})
+      .examples(R"({"leases_lost": {"max": 0}, "leader_changes": {"max": 3}})");
+}
+
+}  // namespace syntax
 
 }  // namespace sim

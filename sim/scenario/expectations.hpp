@@ -10,4 +10,8 @@ void read_expect(const Field& field, Scenario& scenario);
 // Requires that the whole scenario has been read.
 std::vector<std::string> warnings_about(const Scenario& scenario);
 
+namespace syntax {
+Type expect_type();
+}  // namespace syntax
+
 }  // namespace sim

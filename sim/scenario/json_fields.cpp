@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 
+#include "core/base/check.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/edit_distance.hpp"
 #include "core/base/parse_integer.hpp"
@@ -206,6 +207,12 @@ std::string Field::text() const {
   return {};
 }
 
+std::int64_t Field::integer() const {
+  const auto range = type_.range();
+  CHECK(range.has_value());
+  return integer(range->least, range->greatest);
+}
+
 std::int64_t Field::integer(std::int64_t least, std::int64_t greatest) const {
   const auto* number = base::get_if<Json::Number>(&json_->value);
   const auto value = number ? base::parse_integer<std::int64_t>(number->text) : std::nullopt;
@@ -269,13 +276,13 @@ Distribution Field::distribution(Read read, bool logarithmic) const {
     if (low > high) return uniform->fail("the lower limit must come first"), Distribution();
     return Distribution::uniform(low, high);
   }
-  if (!logarithmic) return only({"uniform"}), (void)need("uniform"), Distribution();
-  only({"uniform", "dist", "p50", "p99"});
+  only();
+  if (!logarithmic) return (void)need("uniform"), Distribution();
   const auto dist = need("dist");
   const auto p50 = need("p50");
   const auto p99 = need("p99");
   if (!dist || !p50 || !p99) return Distribution();
-  (void)dist->name("distribution", {"lognormal"});
+  (void)dist->name("distribution");
   const auto median = read(*p50);
   const auto high = read(*p99);
   if (median > 0 && median <= high && high / 1000 < median) return Distribution::lognormal(median, high);
@@ -296,8 +303,8 @@ Distribution Field::rates() const {
   return distribution([](const Field& f) { return static_cast<std::int64_t>(f.ppm()); }, false);
 }
 
-Distribution Field::integers(std::int64_t least, std::int64_t greatest) const {
-  return distribution([&](const Field& f) { return f.integer(least, greatest); }, false);
+Distribution Field::integers() const {
+  return distribution([](const Field& f) { return f.integer(); }, false);
 }
 
 std::string Field::name(const char* what, const std::vector<std::string>& known) const {
@@ -313,8 +320,9 @@ std::vector<Field> Field::elements() const {
   std::vector<Field> fields;
   const auto* array = base::get_if<Json::Array>(&json_->value);
   if (!array) return fail("expected an array, not " + shown()), fields;
+  const auto type = type_.element();
   for (std::size_t i = 0; i < array->size(); ++i) {
-    fields.emplace_back(*reading_, (*array)[i], path_ + "[" + std::to_string(i) + "]");
+    fields.emplace_back(*reading_, (*array)[i], path_ + "[" + std::to_string(i) + "]", type);
   }
   return fields;
 }
@@ -347,7 +355,7 @@ std::optional<Field> Field::find(std::string_view key) const {
   const auto* members = object();
   if (!members) return std::nullopt;
   for (const auto& member : *members) {
-    if (member.key == key) return Field(*reading_, member.value, path_of(key));
+    if (member.key == key) return Field(*reading_, member.value, path_of(key), type_.member(key));
   }
   return std::nullopt;
 }
@@ -367,7 +375,8 @@ std::vector<std::pair<std::string, Field>> Field::members() const {
   if (!all) return fields;
   for (const auto& member : *all)
     fields.emplace_back(member.key,
-                        Field(*reading_, member.value, path_of(member.key.substr(0, kShownKeyBytesMax))));
+                        Field(*reading_, member.value, path_of(member.key.substr(0, kShownKeyBytesMax)),
+                              type_.member(member.key)));
   return fields;
 }
 

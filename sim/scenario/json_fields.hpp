@@ -12,6 +12,7 @@
 #include "sim/engine/distribution.hpp"
 #include "sim/engine/event_queue.hpp"
 #include "sim/scenario/json_tree.hpp"
+#include "sim/scenario/syntax.hpp"
 
 namespace sim {
 
@@ -34,11 +35,12 @@ class Reading {
 // The known name that is nearest to what was written: ", did you mean 'leader'?", or a list of all.
 std::string suggestion(std::string_view written, const std::vector<std::string>& known);
 
-// A value with its path. The first error ends the reading.
+// A value with its path and its declared type, which supplies the keys, the range or the names that a call
+// leaves out. The first error ends the reading.
 class Field {
  public:
-  Field(Reading& reading, const Json& json, std::string path)
-      : reading_(&reading), json_(&json), path_(std::move(path)) {}
+  Field(Reading& reading, const Json& json, std::string path, syntax::Type type)
+      : reading_(&reading), json_(&json), path_(std::move(path)), type_(std::move(type)) {}
 
   bool is_string() const { return base::holds_alternative<std::string>(json_->value); }
   bool is_object() const { return base::holds_alternative<Json::Object>(json_->value); }
@@ -49,6 +51,7 @@ class Field {
   // For a message: the number or text that stands here, or what kind of thing it is.
   std::string shown() const;
   std::string text() const;
+  std::int64_t integer() const;
   std::int64_t integer(std::int64_t least, std::int64_t greatest) const;
   // 0 to 1 as decimals, in parts per million; or the text "20/s" … as the interval between two on average.
   std::uint32_t ppm() const;
@@ -60,14 +63,16 @@ class Field {
   bool truth() const;
   Duration duration(bool may_be_negative = false) const;
   Distribution durations(bool may_be_negative = false) const;
-  Distribution integers(std::int64_t least, std::int64_t greatest) const;
+  Distribution integers() const;
   // One of the known names.
+  std::string name(const char* what) const { return name(what, type_.names()); }
   std::string name(const char* what, const std::vector<std::string>& known) const;
 
   std::vector<Field> elements() const;
   // Of an object; fails on a key that is not among `known`, and for those of `later` says that they come
   // later.
   void only(const std::vector<std::string>& known, const std::vector<std::string>& later = {}) const;
+  void only() const { only(type_.key_names()); }
   std::optional<Field> find(std::string_view key) const;
   // Fails where it is missing.
   std::optional<Field> need(std::string_view key) const;
@@ -85,6 +90,7 @@ class Field {
   Reading* reading_;
   const Json* json_;
   std::string path_;
+  syntax::Type type_;
 };
 
 }  // namespace sim

@@ -70,4 +70,20 @@ void read_zones(const Field& field, Scenario& scenario) {
   }
 }
 
+namespace syntax {
+
+Type places_type() {
+  return one_of({choice({"any", "server:any", "client:any"}),
+                 text_matching("^((server|client):[0-9]+|zone:.+)$")})
+      .defined_as("place",
+                  "One or more machines: server:N, client:N, server:any, client:any, zone:Z from "
+                  "`cluster.zones`, or any");
+}
+
+Type member_type() {
+  return one_of({integer(1), places_type()}).defined_as("member");
+}
+
+}  // namespace syntax
+
 }  // namespace sim

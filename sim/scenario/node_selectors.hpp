@@ -26,4 +26,10 @@ void read_zones(const Field& field, Scenario& scenario);
 // Reads the number of a server, or a name as read_places() does.
 std::vector<Place> read_member(const Field& field, const Scenario& scenario);
 
+namespace syntax {
+// What read_places() and read_member() read.
+Type places_type();
+Type member_type();
+}  // namespace syntax
+
 }  // namespace sim

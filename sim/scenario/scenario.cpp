@@ -16,6 +16,7 @@
 #include "sim/scenario/expectations.hpp"
 #include "sim/scenario/json_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
+#include "sim/scenario/scenario_schema.hpp"
 #include "sim/scenario/schedule_fields.hpp"
 #include "sim/scenario/settings.hpp"
 #include "sim/scenario/switches.hpp"
@@ -31,31 +32,29 @@ namespace {
 
 // Reads `cluster.groups`.
 Order read_arrangement(const Field& field) {
-  field.only({"spread", "replicas", "max", "split_above", "split_after", "merge_below", "merge_after",
-              "replace_after", "manual", "split_keys", "split_size"});
-  const auto number = [&](const char* key, std::int64_t least, std::int64_t most) {
+  field.only();
+  const auto number = [&](const char* key) {
     const auto f = field.find(key);
-    return f ? std::optional(static_cast<std::uint32_t>(f->integer(least, most))) : std::nullopt;
+    return f ? std::optional(static_cast<std::uint32_t>(f->integer())) : std::nullopt;
   };
   const auto time = [&](const char* key) {
     const auto f = field.find(key);
     return f ? std::optional(std::chrono::ceil<lock::Millis>(f->duration())) : std::nullopt;
   };
   const auto manual = field.find("manual"), split_keys = field.find("split_keys");
-  constexpr std::int64_t kMost = lock::kGroups - 1, kRateMax = 1'000'000'000;
   Order order;
   order.kind = Order::Kind::arrange;
-  order.groups = number("spread", 1, kMost).value_or(1);
+  order.groups = number("spread").value_or(1);
   order.steer = {manual ? std::optional(manual->truth()) : std::nullopt,
-                 number("replicas", 1, lock::kVotersMax),
-                 number("max", 1, kMost),
-                 number("split_above", 1, kRateMax),
-                 number("merge_below", 0, kRateMax),
+                 number("replicas"),
+                 number("max"),
+                 number("split_above"),
+                 number("merge_below"),
                  time("split_after"),
                  time("merge_after"),
                  time("replace_after"),
                  split_keys ? std::optional(split_keys->truth()) : std::nullopt,
-                 number("split_size", 2, kRateMax)};
+                 number("split_size")};
   if (const auto sound = lock::check(lock::changed_policy({}, order.steer)); !sound)
     field.fail(sound.error());
   return order;
@@ -65,38 +64,34 @@ void read_seeds(const Field& field, Scenario& scenario) {
   scenario.seeds.clear();
   if (field.is_array()) {
     for (const auto& seed : field.elements())
-      scenario.seeds.push_back(static_cast<std::uint64_t>(seed.integer(0, kSeedMax)));
+      scenario.seeds.push_back(static_cast<std::uint64_t>(seed.integer()));
     if (scenario.seeds.empty()) field.fail("expected at least one seed");
     return;
   }
-  field.only({"first", "count"});
+  field.only();
   const auto first = field.need("first");
   const auto count = field.need("count");
   if (!first || !count) return;
-  const auto from = first->integer(0, kSeedMax);
-  const auto many = count->integer(1, 100'000'000);
+  const auto from = first->integer();
+  const auto many = count->integer();
   for (std::int64_t i = 0; i < many; ++i) scenario.seeds.push_back(static_cast<std::uint64_t>(from + i));
 }
 
 void read_cluster(const Field& field, Scenario& scenario) {
-  field.only({"servers",          "joiners",    "clients", "priorities",   "store",
-              "tuning",           "limits",     "start",   "zones",        "cpu",
-              "program",          "hold_level", "old_log", "safe_start",   "peer_cpu",
-              "peer_cpu_per_kib", "loops",      "groups",  "clock_tokens", "config"});
-  if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
-  if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
+  field.only();
+  if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer());
+  if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer());
   if (const auto f = field.find("priorities")) {
     for (const auto& one : f->elements())
-      scenario.priorities.push_back(static_cast<std::uint8_t>(one.integer(0, 255)));
+      scenario.priorities.push_back(static_cast<std::uint8_t>(one.integer()));
     if (scenario.priorities.size() > scenario.servers) f->fail("expected at most one priority per server");
   }
-  if (const auto f = field.find("clients"))
-    scenario.clients = static_cast<std::uint32_t>(f->integer(1, 1000));
+  if (const auto f = field.find("clients")) scenario.clients = static_cast<std::uint32_t>(f->integer());
   if (const auto f = field.find("zones")) read_zones(*f, scenario);
   if (const auto f = field.find("cpu")) scenario.cpu.message_ns = f->durations();
   if (const auto f = field.find("peer_cpu")) scenario.cpu.peer_message_ns = f->durations();
   if (const auto f = field.find("peer_cpu_per_kib")) scenario.cpu.peer_kib = f->duration();
-  if (const auto f = field.find("loops")) scenario.loops = static_cast<std::uint32_t>(f->integer(1, 64));
+  if (const auto f = field.find("loops")) scenario.loops = static_cast<std::uint32_t>(f->integer());
   if (const auto f = field.find("groups")) scenario.arrangement = read_arrangement(*f);
   read_tunings(field, scenario);
   if (const auto f = field.find("program")) scenario.program.newest = read_level(*f);
@@ -110,7 +105,7 @@ void read_cluster(const Field& field, Scenario& scenario) {
       f->fail("requires 'safe_start', and cannot be combined with 'start'");
   }
   const auto store = field.find("store");
-  if (store && store->name("store", {"memory", "sqlite"}) == "sqlite") scenario.store = StoreKind::sqlite;
+  if (store && store->name("store") == "sqlite") scenario.store = StoreKind::sqlite;
   if (scenario.servers > lock::kVotersMax && scenario.store == StoreKind::sqlite)
     field.find("servers")->fail("more than 9 servers require the store 'memory'");
 }
@@ -130,20 +125,17 @@ void read_require(const Field& field, Coverage& into, Coverage* per_seed) {
 }
 
 void read_limits(const Field& field, Scenario& scenario) {
-  field.only({"sim", "events", "wall"});
+  field.only();
   if (const auto f = field.find("sim")) scenario.sim_limit = f->duration();
   if (const auto f = field.find("wall")) {
     scenario.wall_limit = f->duration();
     if (*scenario.wall_limit <= Duration(0)) f->fail("expected a duration above 0s");
   }
-  if (const auto f = field.find("events"))
-    scenario.events_limit = static_cast<std::uint64_t>(f->integer(1, kSeedMax));
+  if (const auto f = field.find("events")) scenario.events_limit = static_cast<std::uint64_t>(f->integer());
 }
 
 void read_head(const Field& root, Scenario& scenario) {
-  root.only({"$schema", "raftsim",  "name",    "about", "seeds",   "schedule", "swarm",
-             "with",    "cluster",  "network", "disk",  "clock",   "timeline", "idle",
-             "calm",    "workload", "checks",  "skip",  "require", "limits",   "expect"});
+  root.only();
   if (const auto f = root.find("$schema")) (void)f->text();
   if (const auto f = root.need("raftsim")) {
     if (f->shown() != "1") f->fail("expected 1, the only version of this format, not " + f->shown());
@@ -162,7 +154,7 @@ void read_head(const Field& root, Scenario& scenario) {
   }
   if (const auto f = root.find("calm")) scenario.calm = f->duration();
   if (const auto f = root.find("swarm")) {
-    scenario.steps_a_seed = static_cast<std::uint32_t>(f->integer(1, 1000));
+    scenario.steps_a_seed = static_cast<std::uint32_t>(f->integer());
     if (scenario.schedule) f->fail("cannot be combined with 'schedule', which describes a single run");
   }
 }
@@ -405,7 +397,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   scenario.text = text;
   scenario.text_digest = text_digest(text);
   scenario.seeds = {1};
-  const Field root(reading, json, "");
+  const Field root(reading, json, "", syntax::scenario_type());
   read_head(root, scenario);
   const auto counted = number_counted_clients(root, scenario);
   if (const auto f = root.find("cluster")) read_cluster(*f, scenario);
@@ -456,8 +448,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   if (const auto f = root.find("with")) read_switches(*f, scenario);
   const auto require = root.find("require");
   const auto over = require ? require->find("over_seeds") : std::nullopt;
-  scenario.own_seeds =
-      over ? static_cast<std::uint64_t>(over->integer(1, 100'000'000)) : scenario.seeds.size();
+  scenario.own_seeds = over ? static_cast<std::uint64_t>(over->integer()) : scenario.seeds.size();
   if (scenario.has_scripts() && !root.find("seeds") && !scenario.schedule) {
     // One seed meets only one phase of a lease.
     constexpr std::uint64_t kSeedsOfCommands = 20;

@@ -47,15 +47,19 @@ Overrides read_draws(const Field& field) {
   return overrides;
 }
 
+std::vector<std::string> site_names() {
+  std::vector<std::string> sites;
+  for (std::size_t i = 1; i < kFaultSites; ++i) sites.emplace_back(name_of(static_cast<FaultSite>(i)));
+  return sites;
+}
+
 Flip read_flip(const Field& field) {
   const auto parts = field.elements();
   if (parts.size() != 3)
     return field.fail("expected [stream, site, k], such as [\"disk 2\", \"sync_error\", 4]"), Flip{};
-  std::vector<std::string> sites;
-  for (std::size_t i = 1; i < kFaultSites; ++i) sites.emplace_back(name_of(static_cast<FaultSite>(i)));
   Flip flip;
   flip.stream = parts[0].text();
-  flip.site = fault_site_named(parts[1].name("site", sites)).value_or(FaultSite::other);
+  flip.site = fault_site_named(parts[1].name("site", site_names())).value_or(FaultSite::other);
   flip.k = read_number(parts[2], 1);
   return flip;
 }
@@ -141,10 +145,10 @@ nlohmann::ordered_json write_draws(const Overrides& overrides) {
 
 Schedule read_schedule(const Field& field) {
   Schedule schedule;
-  field.only({"plain", "seed", "draws", "flips"});
+  field.only();
   const auto plain = field.find("plain");
   const auto seed = field.find("seed");
-  if (seed) schedule.seed = static_cast<std::uint64_t>(seed->integer(0, kSeedMax));
+  if (seed) schedule.seed = static_cast<std::uint64_t>(seed->integer());
   if (plain) plain->only_true();
   if (plain.has_value() == seed.has_value()) field.fail("expected either 'plain': true or 'seed'");
   if (const auto f = field.find("draws")) {
@@ -200,5 +204,28 @@ nlohmann::ordered_json write_schedule(const Schedule& schedule) {
   for (const auto& flip : schedule.flips) json["flips"].push_back({flip.stream, name_of(flip.site), flip.k});
   return json;
 }
+
+namespace syntax {
+
+Type schedule_type() {
+  const auto draws = array_of(one_of({integer(0), text_matching("^[0-9]+$")}), 2);
+  const auto flip = tuple_of({text(), choice(site_names()), integer(1)});
+  const auto keys = object({
+      {"plain", flag(), "Give every draw its default value. Cannot be combined with `seed`."},
+      {"seed", integer(0, kSeedMax), "Take the draws from this seed. Cannot be combined with `plain`."},
+      {"draws", map_of(array_of(draws)),
+       "Values that override draws, by stream: arrays of [draw number, value, value of the next draw, …]. "
+       "Default: none."},
+      {"flips", array_of(flip),
+       "Forced faults: [stream, site, k] injects the fault at the kth injection point of that site. Default: "
+       "none."},
+  });
+  return keys.with(R"("oneOf": [{"required": ["plain"]}, {"required": ["seed"]}])").examples(R"(
+    {"plain": true, "draws": {"network s1>s3": [[17, 3], [40, 0, 1]]}},
+    {"seed": 7, "flips": [["disk 2", "sync_error", 4], ["network s1>s3", "loss", 9], ["timer 1",
+     "late_timer", 2]]})");
+}
+
+}  // namespace syntax
 
 }  // namespace sim

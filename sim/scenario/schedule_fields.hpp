@@ -21,4 +21,8 @@ Schedule possible(Schedule schedule, const Scenario& scenario);
 // What read_schedule() reads as the same.
 nlohmann::ordered_json write_schedule(const Schedule& schedule);
 
+namespace syntax {
+Type schedule_type();
+}  // namespace syntax
+
 }  // namespace sim

@@ -82,7 +82,7 @@ void read_switches(const Field& field, Scenario& scenario) {
   if (scenario.schedule)
     return field.fail("cannot be combined with 'schedule', which describes a single run");
   for (const auto& element : field.is_array() ? field.elements() : std::vector{field}) {
-    const auto name = element.name("switch", accepted_switch_names());
+    const auto name = element.name("switch");
     for (const auto& one : all_switches()) {
       const char* why = name == one.name ? one.obstacle(scenario) : nullptr;
       if (why != nullptr && why != std::data(kScenarioHasIt))
@@ -135,5 +135,14 @@ Scenario switched(Scenario scenario, std::uint64_t seed) {
   scenario.text.clear();
   return scenario;
 }
+
+namespace syntax {
+
+Type switches_type() {
+  const auto one = choice(accepted_switch_names()).defined_as("switch");
+  return one_of({one, array_of(one)});
+}
+
+}  // namespace syntax
 
 }  // namespace sim

@@ -32,4 +32,8 @@ std::string switched_text(const Scenario& scenario, std::uint64_t seed);
 // Returns that text as a scenario, to which no further switch applies. Without switches, only that changes.
 Scenario switched(Scenario scenario, std::uint64_t seed);
 
+namespace syntax {
+Type switches_type();
+}  // namespace syntax
+
 }  // namespace sim

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "core/api/placement.hpp"
 #include "core/base/parse_integer.hpp"
@@ -24,15 +25,31 @@ const std::vector<std::string> kEvents = {"leader_elected",   "lock_granted",   
 // These concern a second server.
 const std::vector<std::string> kEventsWithPeer = {"vote_granted", "append_rejected", "piece_sent",
                                                   "heir_called", "transfer_started"};
-const std::vector<std::string> kSelectors = {
-    "leader",       "old_leader", "followers",  "minority",    "majority",   "one",
-    "all",          "any",        "learner",    "holder:LOCK", "event.node", "event.peer",
-    "event.client", "client:N",   "client:any", "server:N",    "zone:Z"};
+const std::vector<std::pair<std::string, Selector>> kPlainSelectors = {
+    {"leader", Selector::leader},
+    {"old_leader", Selector::old_leader},
+    {"followers", Selector::followers},
+    {"minority", Selector::minority},
+    {"majority", Selector::majority},
+    {"one", Selector::one},
+    {"all", Selector::all},
+    {"any", Selector::any},
+    {"learner", Selector::learner},
+    {"event.node", Selector::event_node},
+    {"event.peer", Selector::event_peer},
+    {"event.client", Selector::event_client}};
+const std::vector<std::pair<std::string, Order::Kind>> kChanges = {{"add", Order::Kind::add},
+                                                                   {"remove", Order::Kind::remove},
+                                                                   {"replace", Order::Kind::replace},
+                                                                   {"shuffle", Order::Kind::shuffle},
+                                                                   {"priority", Order::Kind::priority}};
+const std::vector<std::string> kMistakes = {"clone",   "old_copy",  "cut_log",
+                                            "foreign", "test_copy", "restore_one"};
+constexpr Partition::Shape kShapes[] = {Partition::Shape::split,   Partition::Shape::isolate,
+                                        Partition::Shape::oneway,  Partition::Shape::bridge,
+                                        Partition::Shape::ring,    Partition::Shape::chain,
+                                        Partition::Shape::swizzle, Partition::Shape::links};
 const std::vector<std::string> kTriggers = {"at", "every", "random", "when"};
-const std::vector<std::string> kStepKeys = {
-    "at",     "every",   "random", "when",       "do",        "select",  "for",       "heal", "shape",
-    "sides",  "clients", "links",  "what",       "elsewhere", "by",      "of",        "rate", "how",
-    "change", "least",   "groups", "split_keys", "rolling",   "program", "hold_level"};
 
 // What an event tells beside the server it happened at.
 struct Tells {
@@ -72,13 +89,12 @@ void check_condition(const Field& field, const std::string& key, const std::stri
 
 When read_when(const Field& field, const Scenario& scenario) {
   When when;
-  field.only({"event", "nth", "every", "where"});
-  if (const auto f = field.need("event")) when.event = f->name("event", kEvents);
-  if (const auto f = field.find("nth")) when.nth = f->integers(1, 1'000'000'000);
-  if (const auto f = field.find("every"))
-    when.every = static_cast<std::uint64_t>(f->integer(1, 1'000'000'000));
+  field.only();
+  if (const auto f = field.need("event")) when.event = f->name("event");
+  if (const auto f = field.find("nth")) when.nth = f->integers();
+  if (const auto f = field.find("every")) when.every = static_cast<std::uint64_t>(f->integer());
   if (const auto f = field.find("where")) {
-    f->only({"lock", "state", "reason", "client", "server"});
+    f->only();
     for (const auto& [key, value] : f->members()) {
       when.where[key] = value.is_string() ? value.text() : std::to_string(value.integer(1, 1000));
       check_condition(value, key, when.where[key], when, scenario);
@@ -99,7 +115,7 @@ Trigger read_trigger(const Field& field, const Scenario& scenario) {
   }
   if (const auto f = field.find("random")) {
     ++found;
-    f->only({"rate"});
+    f->only();
     if (const auto rate = f->need("rate")) trigger = AtRandom{rate->interval()};
   }
   if (const auto f = field.find("when")) ++found, trigger = read_when(*f, scenario);
@@ -190,19 +206,6 @@ Network::Cut read_listed_links(const Field& step, const Scenario& scenario, std:
 }
 
 Selection read_selection(const Field& field, const Scenario& scenario) {
-  static const std::vector<std::pair<std::string, Selector>> plain = {
-      {"leader", Selector::leader},
-      {"old_leader", Selector::old_leader},
-      {"followers", Selector::followers},
-      {"minority", Selector::minority},
-      {"majority", Selector::majority},
-      {"one", Selector::one},
-      {"all", Selector::all},
-      {"any", Selector::any},
-      {"learner", Selector::learner},
-      {"event.node", Selector::event_node},
-      {"event.peer", Selector::event_peer},
-      {"event.client", Selector::event_client}};
   Selection selection;
   if (field.is_array()) {
     selection.selector = Selector::places;
@@ -211,7 +214,7 @@ Selection read_selection(const Field& field, const Scenario& scenario) {
     return selection;
   }
   const auto text = machine_text(field);
-  for (const auto& [name, selector] : plain) {
+  for (const auto& [name, selector] : kPlainSelectors) {
     if (text == name) return selection.selector = selector, selection;
   }
   if (text.rfind("holder:", 0) == 0 && text.size() > 7) {
@@ -225,15 +228,15 @@ Selection read_selection(const Field& field, const Scenario& scenario) {
     selection.selector = Selector::places;
     selection.places = read_zone(field, text, scenario);
   } else {
-    field.fail("unknown selector '" + text + "'" + suggestion(text, kSelectors));
+    auto known = syntax::names_in(kPlainSelectors);
+    known.insert(known.end(), {"holder:LOCK", "client:N", "client:any", "server:N", "server:any", "zone:Z"});
+    field.fail("unknown selector '" + text + "'" + suggestion(text, known));
   }
   return selection;
 }
 
 Partition read_partition(const Field& field, const Scenario& scenario, std::vector<std::string>& keys) {
   using Shape = Partition::Shape;
-  static constexpr Shape kShapes[] = {Shape::split, Shape::isolate, Shape::oneway,  Shape::bridge,
-                                      Shape::ring,  Shape::chain,   Shape::swizzle, Shape::links};
   Partition partition{.links = read_listed_links(field, scenario, keys)};
   if (!partition.links.empty()) {
     const auto shape = field.find("shape");
@@ -245,9 +248,7 @@ Partition read_partition(const Field& field, const Scenario& scenario, std::vect
     field.fail(R"(expected 'shape' and 'select', such as "shape": "isolate", "select": "leader", or else )"
                R"("sides": [["server:1"], ["server:2", "server:3"]])");
   if (const auto f = field.find("shape")) {
-    std::vector<std::string> names;
-    for (const auto shape : kShapes) names.emplace_back(name_of(shape));
-    const auto written = f->name("shape", names);
+    const auto written = f->name("shape");
     for (const auto shape : kShapes) {
       if (written == name_of(shape)) partition.shape = shape;
     }
@@ -258,7 +259,7 @@ Partition read_partition(const Field& field, const Scenario& scenario, std::vect
                    partition.shape == Shape::swizzle;
   partition.clients = far ? ClientSide::far : ClientSide::random;
   if (const auto f = field.find("clients")) {
-    const auto side = f->name("side", {"random", "near", "far", "both"});
+    const auto side = f->name("side");
     partition.clients = side == "random" ? ClientSide::random
                         : side == "near" ? ClientSide::near
                         : side == "far"  ? ClientSide::far
@@ -288,8 +289,7 @@ Action read_order(const Field& field, const std::string& name, std::vector<std::
   if (name == "move_names") {
     keys.insert(keys.end(), {"groups", "split_keys"});
     if (const auto f = field.find("split_keys")) order.splits_keys = f->truth();
-    if (const auto f = field.find("groups"))
-      order.groups = static_cast<std::uint32_t>(f->integer(2, lock::kGroups));
+    if (const auto f = field.find("groups")) order.groups = static_cast<std::uint32_t>(f->integer());
     return order.kind = Order::Kind::move, order;
   }
   if (name == "restart") {
@@ -302,28 +302,20 @@ Action read_order(const Field& field, const std::string& name, std::vector<std::
     return order.kind = Order::Kind::rolling, order;
   }
   keys.insert(keys.end(), {"change", "least"});
-  static const std::vector<std::pair<std::string, Order::Kind>> kinds = {{"add", Order::Kind::add},
-                                                                         {"remove", Order::Kind::remove},
-                                                                         {"replace", Order::Kind::replace},
-                                                                         {"shuffle", Order::Kind::shuffle},
-                                                                         {"priority", Order::Kind::priority}};
-  std::vector<std::string> names;
-  for (const auto& kind : kinds) names.push_back(kind.first);
   if (const auto f = field.need("change")) {
-    const auto change = f->name("change", names);
-    for (const auto& kind : kinds) {
+    const auto change = f->name("change");
+    for (const auto& kind : kChanges) {
       if (kind.first == change) order.kind = kind.second;
     }
   }
-  if (const auto f = field.find("least")) order.least = static_cast<std::uint32_t>(f->integer(1, 9));
+  if (const auto f = field.find("least")) order.least = static_cast<std::uint32_t>(f->integer());
   return order;
 }
 
 ClockJump read_jump(const Field& field) {
   ClockJump jump;
   if (const auto f = field.need("by")) jump.by_ns = f->durations(true);
-  if (const auto f = field.find("of"))
-    jump.monotonic = f->name("clock", {"monotonic", "wall"}) == "monotonic";
+  if (const auto f = field.find("of")) jump.monotonic = f->name("clock") == "monotonic";
   if (jump.monotonic && jump.by_ns.least() < 0)
     field.find("by")->fail("a monotonic clock can only jump forward");
   return jump;
@@ -341,8 +333,7 @@ Mistake read_mistake(const Field& field, const Scenario& scenario) {
   using enum Mistake::How;
   const auto how = field.need("how");
   if (!how) return {};
-  const auto name =
-      how->name("mistake", {"clone", "old_copy", "cut_log", "foreign", "test_copy", "restore_one"});
+  const auto name = how->name("mistake", kMistakes);
   if (name == "cut_log") {
     if (scenario.store != StoreKind::sqlite) how->fail("'cut_log' requires \"store\": \"sqlite\"");
     return {cut_log};
@@ -365,13 +356,7 @@ Mistake read_mistake(const Field& field, const Scenario& scenario) {
 Action read_action(const Field& field, const Scenario& scenario, std::vector<std::string>& keys) {
   const auto action = field.need("do");
   if (!action) return Heal{};
-  const auto name = action->text();
-  (void)action->name(
-      "action", {"partition",         "crash",    "restart",   "pause",       "suspend",    "clock_jump",
-                 "reset_connections", "overload", "bootstrap", "wipe",        "disk",       "reconfigure",
-                 "transfer",          "snapshot", "upgrade",   "raise_level", "configure",  "end_grace",
-                 "recover",           "backup",   "restore",   "heal",        "move_names", "move_replica",
-                 "list_names",        "mistake",  "delay"});
+  const auto name = action->name("action");
   const auto takes = [&](const std::vector<std::string>& more) {
     keys.insert(keys.end(), more.begin(), more.end());
   };
@@ -408,7 +393,7 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
     takes({"what", "elsewhere"});
     const auto what = field.find("what");
     const auto elsewhere = field.find("elsewhere");
-    return Crash{what && what->name("part", {"machine", "process"}) == "process",
+    return Crash{what && what->name("part") == "process",
                  elsewhere && elsewhere->truth()};
   }
   if (name == "suspend") return Suspend{};
@@ -433,7 +418,7 @@ std::optional<Selector> usual_targets(const Action& action) {
 
 void read_duration(const Field& field, Step& step) {
   if (const auto f = field.find("heal")) {
-    (void)f->name("heal mode", {"never"});
+    (void)f->name("heal mode");
     step.forever = true;
   }
   if (const auto f = field.find("for")) step.duration_ns = f->durations();
@@ -505,7 +490,7 @@ base::Level read_level(const Field& field) {
                " for lockd 0.7.0, or " + std::to_string(kNewest) + " for this version");
     return base::kLevelBaseline;
   }
-  return base::Level(static_cast<std::uint64_t>(field.integer(kOldest, kNewest)));
+  return base::Level(static_cast<std::uint64_t>(field.integer()));
 }
 
 Step read_step(const Field& field, const Scenario& scenario) {
@@ -518,7 +503,7 @@ Step read_step(const Field& field, const Scenario& scenario) {
                field.shown()),
            step;
   // Another word for `at` or `do` is the better error than a missing key.
-  field.only(kStepKeys);
+  field.only();
   step.trigger = read_trigger(field, scenario);
   step.action = read_action(field, scenario, keys);
   field.only(keys);
@@ -544,7 +529,7 @@ Step read_step(const Field& field, const Scenario& scenario) {
 std::vector<Step> read_jumps(const Field& field) {
   std::vector<Step> steps;
   for (const auto& jump : field.is_array() ? field.elements() : std::vector<Field>{field}) {
-    jump.only({"rate", "by", "of", "who"});
+    jump.only();
     Step step;
     step.path = jump.path();
     step.words = "clock_jump";
@@ -552,7 +537,7 @@ std::vector<Step> read_jumps(const Field& field) {
     step.action = read_jump(jump);
     step.select.selector = Selector::any;
     if (const auto f = jump.find("who")) {
-      const auto who = f->name("clock selection", {"servers", "clients", "all"});
+      const auto who = f->name("clock selection");
       if (who == "servers") step.select.selector = Selector::one;
       if (who == "clients") step.select.selector = Selector::client;
     }
@@ -560,5 +545,174 @@ std::vector<Step> read_jumps(const Field& field) {
   }
   return steps;
 }
+
+namespace syntax {
+
+namespace {
+
+constexpr const char* kStepExamples = R"(
+    {"at": "5s", "do": "partition", "shape": "isolate", "select": "leader", "for": "2s"},
+    {"at": "5s", "do": "partition", "shape": "links", "links": [["server:1", "server:2"]], "heal": "never"},
+    {"random": {"rate": "6/m"}, "do": "crash", "select": "one", "for": {"uniform": ["1s", "3s"]}},
+    {"when": {"event": "leader_elected"}, "do": "crash", "select": "event.node", "what": "process",
+     "for": "1s"},
+    {"at": "30s", "do": "crash", "select": "one", "elsewhere": true, "for": "1s"},
+    {"at": "20s", "do": "restart", "select": "all"},
+    {"at": "20s", "do": "restart", "rolling": true},
+    {"when": {"event": "lock_granted"}, "do": "pause", "select": "event.client", "for": "6s"},
+    {"when": {"event": "vote_granted"}, "do": "suspend", "select": "event.peer", "for": "2s"},
+    {"every": "10s", "do": "clock_jump", "select": "client:any", "by": "1s"},
+    {"at": "5s", "do": "partition", "sides": [["server:1", "client:1"], ["server:2", "server:3"]],
+     "for": "2s"},
+    {"at": "5s", "do": "delay", "select": "leader", "by": "200ms", "for": "2s"},
+    {"at": "5s", "do": "reset_connections", "select": "server:1"},
+    {"at": "5s", "do": "overload", "rate": "5000/s", "for": "3s"},
+    {"at": "5s", "do": "bootstrap", "for": "3s"},
+    {"at": "5s", "do": "wipe", "select": "one", "for": "1s"},
+    {"at": "5s", "do": "mistake", "how": "cut_log", "select": "one"},
+    {"at": "5s", "do": "disk", "how": "slow", "select": "leader", "for": "3s"},
+    {"at": "5s", "do": "disk", "how": "rot", "select": "one"},
+    {"random": {"rate": "4/m"}, "do": "reconfigure", "change": "replace"},
+    {"random": {"rate": "4/m"}, "do": "transfer"},
+    {"at": "5s", "do": "snapshot", "select": "leader"},
+    {"at": "10s", "do": "upgrade", "for": "1s"},
+    {"at": "40s", "do": "raise_level"},
+    {"at": "40s", "do": "end_grace"},
+    {"random": {"rate": "4/m"}, "do": "configure"},
+    {"random": {"rate": "20/m"}, "do": "move_names", "groups": 3},
+    {"at": "20s", "do": "recover"},
+    {"random": {"rate": "20/m"}, "do": "backup"},
+    {"at": "20s", "do": "restore"},
+    {"at": "60s", "do": "heal"})";
+
+Type when_type() {
+  constexpr std::int64_t kOccurrencesMax = 1'000'000'000;
+  std::set<std::string> reasons;
+  for (const auto& event : kEvents) {
+    for (const auto& reason : told_by(event).reasons) reasons.insert(reason);
+  }
+  const auto where = object({
+      {"lock", text(), "Name of the lock or status record."},
+      {"state", text(), "State that was written to the status record."},
+      {"reason", choice({reasons.begin(), reasons.end()}), "Reason why a hold, lease or session ended."},
+      {"client", integer(1), "Number of the client concerned."},
+      {"server", integer(1), "Number of the server concerned."},
+  });
+  const auto nth =
+      drawn(integer(1, kOccurrencesMax)).examples(R"(2, {"uniform": [1, 2]})").defined_as("occurrence");
+  const auto when = object({
+      {"event", choice(kEvents), "Name of the event.", kRequired},
+      {"nth", nth,
+       "Which occurrence of the event triggers the step, counted from 1 and drawn once per run. Default: 1."},
+      {"every", integer(1, kOccurrencesMax),
+       "After the `nth` occurrence, repeat the step at this interval of occurrences. Default: only once."},
+      {"where", where, "Count only events with these values. Default: all."},
+  });
+  return when.examples(R"(
+      {"event": "hold_ended", "where": {"lock": "lock/0", "reason": "over_max"}},
+      {"event": "session_ended", "where": {"client": 2, "reason": "expired"}},
+      {"event": "status_persisted", "where": {"state": "done"}},
+      {"event": "leader_elected", "nth": 2, "every": 3})");
+}
+
+Type selection_type() {
+  auto names = names_in(kPlainSelectors);
+  names.insert(names.end(), {"client:any", "server:any"});
+  return one_of({choice(names), text_matching("^(holder:.+|(client|server):[0-9]+|zone:.+)$"),
+                 array_of(text_matching("^(server|client):[0-9]+$"), 1)});
+}
+
+Type clock_kind_type() {
+  return choice({"wall", "monotonic"});
+}
+
+}  // namespace
+
+Type level_type() {
+  return integer(base::kLevelBaseline.value, base::kLevelNewest.value)
+      .defined_as("program", "A lockd version, given as its highest feature level");
+}
+
+Type step_type() {
+  std::vector<std::string> shapes;
+  for (const auto shape : kShapes) shapes.emplace_back(name_of(shape));
+  auto hows = disk_fault_names();
+  hows.insert(hows.end(), kMistakes.begin(), kMistakes.end());
+  const auto random = object({
+      {"rate", frequency(), "Average rate, such as 20/m. Each interval is between zero and twice the mean.",
+       kRequired},
+  });
+  const auto step = object({
+      {"at", durations(), "Run the step once, at this simulated time."},
+      {"every", durations(), "Repeat the step at this interval, drawn each time. At least 1ms."},
+      {"random", random, "Repeat the step at random intervals."},
+      {"when", when_type(), "Run the step when an event occurs."},
+      {"do", choice({"partition",  "crash",        "restart",           "pause",
+                     "suspend",    "clock_jump",   "reset_connections", "overload",
+                     "bootstrap",  "wipe",         "mistake",           "delay",
+                     "disk",       "reconfigure",  "transfer",          "snapshot",
+                     "upgrade",    "raise_level",  "configure",         "recover",
+                     "backup",     "restore",      "end_grace",         "heal",
+                     "move_names", "move_replica", "list_names"}),
+       "Action to perform.", kRequired},
+      {"select", selection_type(),
+       "Target machines: a selector, or an array such as [\"server:1\", \"client:4\"]."},
+      {"for", durations(),
+       "Duration of the fault, drawn each time. For `restart` and `upgrade`, the downtime of each server. "
+       "Default: until the next `heal` or the end of the work, or 300ms for those two."},
+      {"heal", choice({"never"}),
+       "No `heal` step ends this partition, delay, crash, pause or suspend. Default: off."},
+      {"shape", choice(shapes), "`partition`: which links are cut."},
+      {"clients", choice({"random", "near", "far", "both"}),
+       "`partition`: which side the clients are on. Default: far for isolate, oneway and swizzle, otherwise "
+       "random. In a split of a zone, the clients of other zones are far by default."},
+      {"links", array_of(pair_of(text_matching("^(server|client):[0-9]+$")), 1),
+       "`partition`, `delay`: the one-way links, each as [from, to], instead of `select`."},
+      {"sides", array_of(array_of(member_type(), 1), 2),
+       "`partition`, `delay`: lists of machines or server numbers, instead of `select`. It affects the links "
+       "between different lists."},
+      {"what", choice({"machine", "process"}),
+       "`crash`: whether the machine loses power or only the process is killed. Default: machine."},
+      {"elsewhere", boolean(),
+       "`crash` with `for`: restart the servers at new addresses, except those that are still joining. "
+       "Default: false."},
+      {"by", signed_durations(),
+       "`clock_jump`: size of the jump, drawn each time. A wall clock can jump backward. `delay`: time added "
+       "to a round trip, drawn per message, at most 1h."},
+      {"of", clock_kind_type(), "`clock_jump`: which clock. Default: wall."},
+      {"rate", frequency(), "`overload`: total request rate of the additional clients, such as 5000/s."},
+      {"how", choice(hows),
+       "`disk`: kind of fault. `mistake`: `clone`, `old_copy`, `cut_log`, `foreign`, `test_copy` or "
+       "`restore_one`."},
+      {"change", choice(names_in(kChanges)), "`reconfigure`: kind of membership change."},
+      {"least", integer(1, 9), "`reconfigure`: minimum number of remaining voters. Default: 3."},
+      {"groups", integer(2, lock::kGroups), "`move_names`: final number of Raft groups. Default: 3."},
+      {"split_keys", boolean(), "`move_names`: a range may begin or end among the keys. Default: false."},
+      {"rolling", boolean(),
+       "`restart`: restart the selected servers, or all, one at a time. A leader transfers leadership first. "
+       "Default: only start servers that are down."},
+      {"program", level_type(),
+       "`upgrade`: version to install, given as its highest feature level. It can be an older version. "
+       "Default: the newest."},
+      {"hold_level", flag(), "`upgrade`: start the server with `--hold-level`. Default: off."},
+  });
+  return step.examples(kStepExamples).with(R"(
+      "oneOf": [{"required": ["at"]}, {"required": ["every"]}, {"required": ["random"]}, {"required": ["when"]}])");
+}
+
+Type jumps_type() {
+  const auto keys = object({
+      {"rate", frequency(), "Average rate over all machines selected by `who`, such as 2/m.", kRequired},
+      {"by", signed_durations(), "Size of the jump, drawn each time. A wall clock can jump backward.",
+       kRequired},
+      {"of", clock_kind_type(), "Which clock. Default: wall."},
+      {"who", choice({"servers", "clients", "all"}), "Which machines' clocks jump. Default: all."},
+  });
+  const auto jump = keys.defined_as("jump");
+  return one_of({jump, array_of(jump)})
+      .examples(R"({"rate": "2/m", "by": "1s", "who": "clients"}, [{"rate": "1/m", "by": "1h"}])");
+}
+
+}  // namespace syntax
 
 }  // namespace sim

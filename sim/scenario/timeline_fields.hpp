@@ -15,4 +15,10 @@ Step read_step(const Field& field, const Scenario& scenario);
 // `clock.jumps`, one or a list, as what they are: clock jumps at random.
 std::vector<Step> read_jumps(const Field& field);
 
+namespace syntax {
+Type level_type();
+Type step_type();
+Type jumps_type();
+}  // namespace syntax
+
 }  // namespace sim

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/scenario/json_fields.hpp"
@@ -26,5 +27,10 @@ struct ChangedTuning {
 };
 // Returns the keys that differ from their defaults.
 std::vector<ChangedTuning> changed_tunings(Scenario scenario);
+
+namespace syntax {
+// `section` is "tuning", "limits" or "start".
+Type tuning_type(std::string_view section);
+}  // namespace syntax
 
 }  // namespace sim

@@ -12,4 +12,8 @@ namespace sim {
 Workload read_workload(const Field& field, const Scenario& scenario,
                        const std::vector<std::uint32_t>& counted, const Calendar& calendar);
 
+namespace syntax {
+Type workload_type();
+}  // namespace syntax
+
 }  // namespace sim

@@ -12,4 +12,9 @@ void read_network(const Field& field, Scenario& scenario);
 void read_own_disks(const Field& field, Scenario& scenario);
 void read_clock(const Field& field, Scenario& scenario);
 
+namespace syntax {
+Type network_type();
+Type clock_type();
+}  // namespace syntax
+
 }  // namespace sim

@@ -7,6 +7,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace reference {
@@ -26,6 +27,7 @@ class Page {
   explicit Page(const std::string& file);
   Page(std::string path, std::string text);
 
+  void replace(std::string text) { text_ = std::move(text); }
   // These throw if the page has no such region.
   void fill(const std::string& region, const std::string& text);
   void fill(const std::string& region, const Table& table);

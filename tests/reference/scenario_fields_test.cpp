@@ -1,5 +1,6 @@
-// Generates the tables of scenarios/fields.md and sim/tunings.md from the schema. A region is named by the
-// path of its keys.
+// Generates scenarios/scenario.jsonschema from `raftsim schema`, and the tables of scenarios/fields.md,
+// scenarios/counters.md and sim/tunings.md from that schema. A region is named by the path of its keys, or by
+// the definition of its counters.
 #include <algorithm>
 #include <cstdint>
 #include <gtest/gtest.h>
@@ -14,6 +15,12 @@
 namespace reference {
 namespace {
 
+std::string printed_schema() {
+  const auto printed = rules::Shell().run("'" LOCKD_BINARY_DIR "/raftsim' schema");
+  if (printed.status != 0) throw std::runtime_error("raftsim schema failed: " + printed.output);
+  return printed.output;
+}
+
 class ScenarioFields {
  public:
   using Json = nlohmann::ordered_json;
@@ -23,6 +30,7 @@ class ScenarioFields {
   // Keys that share their value with many others get a table without that column.
   std::string tables_of(const std::string& path) const {
     constexpr std::ptrdiff_t kManyRows = 15;
+    if (path.ends_with("_counters")) return counters_of(path);
     const auto rows = rows_of(path);
     std::map<std::string, Table> shared;
     Table others{{"Key", "Value", "Description"}};
@@ -40,6 +48,13 @@ class ScenarioFields {
   }
 
  private:
+  std::string counters_of(const std::string& definition) const {
+    Table table{{"Counter", "Description"}};
+    for (const auto& [name, counter] : keys_in(schema_.at("$defs").at(definition)).items())
+      table.rows.push_back({code(name), counter.at("description")});
+    return text_of(table);
+  }
+
   std::vector<Row> rows_of(const std::string& path) const {
     const Json* node = &schema_;
     if (path != "scenario") {
@@ -113,14 +128,15 @@ class ScenarioFields {
   }
 
   const Page& page_;
-  const Json schema_ = Json::parse(rules::read(LOCKD_SOURCE_DIR "/scenarios/scenario.jsonschema"));
+  const Json schema_ = Json::parse(printed_schema());
   // The page's first table explains these definitions of the schema.
   const std::map<std::string, std::string> named_types_{{"duration", "duration"},
                                                         {"durations", "random duration"},
-                                                        {"by", "signed random duration"},
+                                                        {"signed_durations", "signed random duration"},
                                                         {"probability", "probability"},
                                                         {"probabilities", "random probability"},
                                                         {"count", "count"},
+                                                        {"occurrence", "count"},
                                                         {"ppm", "ppm"},
                                                         {"frequency", "frequency"},
                                                         {"place", "machines"},
@@ -138,8 +154,15 @@ class ScenarioFields {
                                                       {"expect.fail", "[check](#checks)"}};
 };
 
+TEST(ScenarioSchemaFile, IsWhatRaftsimPrints) {
+  const std::string file = "scenarios/scenario.jsonschema";
+  Page page(file, rules::read(LOCKD_SOURCE_DIR "/" + file));
+  page.replace(printed_schema());
+  page.check();
+}
+
 TEST(ScenarioFieldsPage, HasTheTypesAndRangesOfTheSchema) {
-  for (const std::string file : {"scenarios/fields.md", "sim/tunings.md"}) {
+  for (const std::string file : {"scenarios/fields.md", "scenarios/counters.md", "sim/tunings.md"}) {
     Page page(file, rules::read(LOCKD_SOURCE_DIR "/" + file));
     const ScenarioFields fields(page);
     for (const auto& path : page.regions()) page.fill(path, fields.tables_of(path));

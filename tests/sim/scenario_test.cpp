@@ -84,13 +84,6 @@ TEST(Scenario, SaysWhereTheJsonBreaks) {
       << scenario_error("{\"raftsim\": 1,\n  oops}");
 }
 
-TEST(Scenario, SchemaIsTheFileBesideTheScenarios) {
-  std::ifstream file(LOCKD_SOURCE_DIR "/scenarios/scenario.jsonschema");
-  std::ostringstream text;
-  text << file.rdbuf();
-  EXPECT_EQ(text.str(), scenario_schema());
-}
-
 // The first object key of a scenario that the schema doesn't name at its place, or "".
 std::string unknown_to_schema(const nlohmann::json& root, const nlohmann::json& schema,
                               const nlohmann::json& value, const std::string& at) {

@@ -1,6 +1,5 @@
-// The schema, which editors use, and the scenario reader must agree on keys, values and limits. The test
-// builds scenarios from the schema's examples, and learns what the reader accepts from its errors for invalid
-// values.
+// The readers must read every key that is declared, and accept its names and examples. The test builds
+// scenarios from the schema's examples.
 #include <algorithm>
 #include <gtest/gtest.h>
 #include <list>
@@ -8,9 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
-#include <sstream>
 
-#include "sim/scenario/json_tree.hpp"
+#include "sim/client/operation_mix.hpp"
+#include "sim/scenario/scenario_schema.hpp"
 #include "tests/sim/scenario_text.hpp"
 
 namespace sim::schema {
@@ -20,15 +19,10 @@ using Json = nlohmann::json;
 using Pointer = Json::json_pointer;
 using Names = std::set<std::string>;
 
-// No name is similar to this one, so the reader's error lists all names that it knows.
-const std::string kUnknown = "@";
-constexpr std::int64_t kBelowAll = -1'000'000'000'000'000'000;
-
 // What is allowed at one path, such as timeline[].select. A user-defined key is written as *.
 struct Grammar {
   Names keys;   // of an object
   Names names;  // the allowed strings
-  std::optional<std::int64_t> least, greatest;
   std::vector<Json> examples;
 };
 using Grammars = std::map<std::string, Grammar>;
@@ -44,8 +38,6 @@ void read_schema(const Json& schema, const Json& node, const std::string& place,
   for (const auto& name : names) {
     if (name.is_string()) here.names.insert(name.get<std::string>());
   }
-  if (node.contains("minimum")) here.least = node["minimum"].get<std::int64_t>();
-  if (node.contains("maximum")) here.greatest = node["maximum"].get<std::int64_t>();
   const auto properties = node.value("properties", Json::object());
   for (const auto& [key, property] : properties.items()) {
     here.keys.insert(key);
@@ -136,75 +128,15 @@ class Slots {
   std::map<std::string, std::vector<Slot>> slots_;
 };
 
-// Parses "…; expected one of: a, b", without forms such as server:N.
-Names listed(const std::optional<std::string>& message) {
-  Names names;
-  constexpr std::string_view kList = "; expected one of: ";
-  const auto list = message.value_or("").find(kList);
-  if (list == std::string::npos) return names;
-  std::istringstream rest(message->substr(list + kList.size()));
-  for (std::string name; std::getline(rest >> std::ws, name, ',');) {
-    if (std::ranges::none_of(name, [](char c) { return c >= 'A' && c <= 'Z'; })) names.insert(name);
-  }
-  return names;
-}
-
-// What the reader accepts at one path.
-struct Known {
-  bool is_there = false;
-  Names keys;
-  Names names;
-  std::optional<std::int64_t> least, greatest;
-};
-
-// Parses "expected an integer from 1 to 9, …".
-void read_limits(const std::string& message, Known& known) {
-  const auto at = message.find(" from ");
-  std::istringstream bounds(at == std::string::npos ? "" : message.substr(at + 6));
-  std::int64_t least = 0, greatest = 0;
-  std::string to;
-  if (bounds >> least >> to >> greatest) known.least = least, known.greatest = greatest;
-}
-
-Known ask(const std::vector<Slot>& slots) {
-  Known known;
-  for (const auto& slot : slots) {
-    const auto message = error_for(kUnknown, slot);
-    const bool is_unknown =
-        !message || message->starts_with("unknown key") || message->starts_with("unknown counter");
-    if (is_unknown && !slot.path.empty()) continue;
-    known.is_there = true;
-    known.names.merge(listed(message));
-    const Slot key{slot.scenario, slot.at / kUnknown, inside(slot.path, kUnknown)};
-    const bool may_have_keys = !slot.scenario->contains(slot.at) || slot.scenario->at(slot.at).is_object();
-    if (may_have_keys) known.keys.merge(listed(error_for(0, key)));
-    if (!known.least) read_limits(error_for(kBelowAll, slot).value_or(""), known);
-  }
-  return known;
-}
-
-std::string without(const Names& some, const Names& others) {
-  std::string left;
-  for (const auto& name : some) left += others.contains(name) ? "" : " " + name;
-  return left;
-}
-
 TEST(Schema, SaysWhatTheReaderTakes) {
   const auto schema = Json::parse(scenario_schema());
   Grammars grammars;
   read_schema(schema, schema, "", grammars);
   Slots slots(grammars, scenario_with(R"(, "cluster": {"store": "sqlite"})"));
   for (const auto& [place, grammar] : grammars) {
-    const auto known = ask(slots.of(place));
-    EXPECT_TRUE(known.is_there) << "the reader knows no " << place;
-    EXPECT_EQ(without(known.keys, grammar.keys), "") << "keys of " << place << " that the schema lacks";
-    // For checks, the reader lists both plain names and keys that take a value.
-    auto names = grammar.names;
-    names.insert(grammar.keys.begin(), grammar.keys.end());
-    EXPECT_EQ(without(known.names, names), "") << "values of " << place << " that the schema lacks";
-    EXPECT_EQ(known.least, grammar.least ? grammar.least : known.least) << "the least " << place;
-    EXPECT_EQ(known.greatest, grammar.greatest ? grammar.greatest : known.greatest)
-        << "the greatest " << place;
+    // No value may be null, so a key that takes it is never read.
+    EXPECT_FALSE(slots.of(place).empty()) << "no example reaches " << place;
+    EXPECT_FALSE(slots.takes(nullptr, place)) << "no reader reads " << place;
     for (const auto& name : grammar.names)
       EXPECT_TRUE(slots.takes(name, place)) << place << " takes no " << name;
     for (const auto& example : grammar.examples)
@@ -234,21 +166,13 @@ TEST(Schema, ShowsTheDescriptionOfEveryKey) {
   check_descriptions(Json::parse(scenario_schema()), "", false);
 }
 
-void find_duplicates(const sim::Json& node) {
-  if (const auto* array = base::get_if<sim::Json::Array>(&node.value)) {
-    for (const auto& element : *array) find_duplicates(element);
+TEST(Schema, HasTheOperationsOfAllPrograms) {
+  Names operations;
+  for (const auto& program : program_names()) {
+    for (const auto& part : usual_mix(program)) operations.insert(part.what);
   }
-  const auto* object = base::get_if<sim::Json::Object>(&node.value);
-  if (!object) return;
-  Names seen;
-  for (const auto& member : *object) {
-    EXPECT_TRUE(seen.insert(member.key).second) << member.key << " stands twice in one object";
-    find_duplicates(member.value);
-  }
-}
-
-TEST(Schema, NamesNoKeyTwice) {
-  find_duplicates(parse_json_tree(scenario_schema(), "schema").value());
+  const auto declared = syntax::scenario_type().member("workload").element().member("mix").key_names();
+  EXPECT_EQ(Names(declared.begin(), declared.end()), operations);
 }
 
 TEST(Schema, MayBeNamedByTheScenario) {

@@ -76,7 +76,8 @@ class Builder : public nlohmann::json::json_sax_t {
     const auto found = begin < text_.size() ? text_[begin] : '\0';
     if (found == '\0') return "unexpected end of file; the file is blank, or a } or ] is missing";
     if (found == '\'') return "strings need double quotes, not single quotes";
-    if (found == '/' || found == '#') return "JSON does not allow comments; put the text in \"about\"";
+    if (text_.substr(begin).starts_with("/*")) return "this comment has no end; add */";
+    if (found == '/' || found == '#') return "a comment begins with // or /*";
     if ((found == '}' || found == ']') && behind_comma) return "trailing comma";
     if (says("expected end of input")) return "unexpected text after the end of the object";
     if (says("expected ':'")) return "missing colon before this token";
@@ -168,7 +169,32 @@ bool is_yaml(std::string_view text) {
          (key_end != std::string_view::npos && key_end > 0 && text[key_end] == ':' && !text.starts_with('"'));
 }
 
+// Returns the offset after the comment that begins at `at`, as nlohmann's lexer finds it, or npos.
+std::size_t end_of_comment(std::string_view text, std::size_t at) {
+  if (text.substr(at).starts_with("//")) {
+    const auto end = text.find_first_of(std::string_view("\n\r\0", 3), at);
+    return end == text.npos ? text.size() : end + 1;
+  }
+  const auto end = text.substr(at).starts_with("/*") ? text.find("*/", at + 2) : text.npos;
+  return end == text.npos || text.substr(at, end - at).find('\0') != text.npos ? text.npos : end + 2;
+}
+
 }  // namespace
+
+std::string without_comments(std::string_view text) {
+  std::string plain(text);
+  bool in_string = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '"') in_string = !in_string;
+    if (in_string && text[at] == '\\') ++at;
+    if (in_string || text[at] != '/') continue;
+    const auto end = end_of_comment(text, at);
+    if (end == text.npos) break;
+    for (auto i = at; i < end; ++i) plain[i] = text[i] == '\n' ? '\n' : ' ';
+    at = end - 1;
+  }
+  return plain;
+}
 
 const char* Json::kind() const {
   static constexpr const char* kKinds[] = {"null",     "true or false", "a number",
@@ -177,13 +203,16 @@ const char* Json::kind() const {
 }
 
 base::Result<Json> parse_json_tree(std::string_view text, const std::string& file) {
-  if (const auto exceeded = bounded_json::check_limits(text, bounded_json::kFileValuesMax))
+  // A quote or a bracket in a comment must mislead neither the limits nor the search for positions.
+  const auto plain = without_comments(text);
+  if (const auto exceeded = bounded_json::check_limits(plain, bounded_json::kFileValuesMax))
     return base::Error{file + ":" + line_and_column(text, exceeded->offset) + ": " + exceeded->message};
-  if (is_yaml(text))
+  if (is_yaml(plain))
     return base::Error{
         file + ":1:1: this is YAML, but a scenario is JSON; convert it, or start from `raftsim init`"};
-  Builder builder(text);
-  if (!nlohmann::json::sax_parse(text, &builder)) {
+  Builder builder(plain);
+  if (!nlohmann::json::sax_parse(text, &builder, nlohmann::json::input_format_t::json, /*strict=*/true,
+                                 /*ignore_comments=*/true)) {
     return base::Error{file + ":" + line_and_column(text, builder.error_at()) +
                        ": invalid JSON: " + builder.error()};
   }

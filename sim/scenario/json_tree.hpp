@@ -53,7 +53,11 @@ inline Json& Json::operator=(const Json&) = default;
 inline Json& Json::operator=(Json&&) noexcept = default;
 inline Json::~Json() = default;
 
-// Errors read `file:line:column: what is wrong`.
+// Replaces the comments `//` and `/* */` with spaces, so that every other byte keeps its line and column. The
+// result suits a strict parser. A comment without an end stays.
+std::string without_comments(std::string_view text);
+
+// The text may have comments. Errors read `file:line:column: what is wrong`.
 base::Result<Json> parse_json_tree(std::string_view text, const std::string& file);
 
 // `line:column` of a place in the text, both from 1.

@@ -394,7 +394,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   Reading reading(text, file);
   Scenario scenario;
   scenario.file = file;
-  scenario.text = text;
+  scenario.text = without_comments(text);
   scenario.text_digest = text_digest(text);
   scenario.seeds = {1};
   const Field root(reading, json, "", syntax::scenario_type());

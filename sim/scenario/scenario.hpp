@@ -178,7 +178,7 @@ struct StartCounters {
 
 struct Scenario {
   std::string file;
-  std::string text;               // of the file; empty if no switch can be applied any more
+  std::string text;               // of the file, without comments; empty if no switch can be applied any more
   std::uint64_t text_digest = 0;  // of the file
   std::string name;
   std::string about;

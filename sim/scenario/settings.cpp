@@ -6,6 +6,7 @@
 #include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
 #include "sim/inputs/server_settings.hpp"
+#include "sim/scenario/json_tree.hpp"
 #include "sim/scenario/pretty_json.hpp"
 
 namespace sim {
@@ -15,7 +16,7 @@ base::Result<std::string> with_setting(std::string_view text, const std::string&
   const auto equals = setting.find('=');
   if (equals == std::string::npos || equals == 0 || setting.size() > kSettingBytesMax)
     return base::Error{"expected PATH=VALUE, such as workload[0].ttl=15s"};
-  auto parsed = bounded_json::parse_ordered(text, bounded_json::kOwnValuesMax);
+  auto parsed = bounded_json::parse_ordered(without_comments(text), bounded_json::kOwnValuesMax);
   if (!parsed.ok()) return base::Error{parsed.error()};
   auto* at = &parsed.value();
   const auto path = setting.substr(0, equals);
@@ -48,7 +49,7 @@ base::Result<std::string> with_setting(std::string_view text, const std::string&
 std::optional<base::Result<ConfiguredText>> with_server_settings(std::string_view text,
                                                                  const std::string& file) {
   if (text.find("\"config\"") == std::string_view::npos) return std::nullopt;
-  auto parsed = bounded_json::parse_ordered(text, bounded_json::kOwnValuesMax);
+  auto parsed = bounded_json::parse_ordered(without_comments(text), bounded_json::kOwnValuesMax);
   if (!parsed.ok() || !parsed->contains("cluster") || !parsed->at("cluster").contains("config"))
     return std::nullopt;
   auto& cluster = parsed->at("cluster");

@@ -8,8 +8,8 @@
 
 namespace sim {
 
-// `text` is valid JSON. `setting` is PATH=VALUE, such as `workload[0].ttl=15s`. A missing key is added, and a
-// value that is not JSON is a string.
+// `text` is a valid scenario. `setting` is PATH=VALUE, such as `workload[0].ttl=15s`. A missing key is added,
+// and a value that is not JSON is a string.
 base::Result<std::string> with_setting(std::string_view text, const std::string& setting);
 
 struct ConfiguredText {

@@ -231,7 +231,7 @@ TEST(ScenarioErrors, NameTheSlipsOfJson) {
       {R"({"raftsim": 1,})", "s.json:1:15: invalid JSON: trailing comma"},
       {"{\"raftsim\": 1\n \"name\": 2}", "s.json:2:2: invalid JSON: missing comma before this token"},
       {"{'raftsim': 1}", "s.json:1:2: invalid JSON: strings need double quotes"},
-      {"{\"raftsim\": 1, // x\n}", "s.json:1:16: invalid JSON: JSON does not allow comments"},
+      {"{\"raftsim\": 1, # x\n}", "s.json:1:16: invalid JSON: a comment begins with // or /*"},
       {R"({"raftsim": 1)", "unexpected end of file"},
       {R"({"raftsim": True})",
        "s.json:1:13: invalid JSON: expected a string in double quotes, a number, true, false"},

@@ -16,7 +16,7 @@ bool lasts(const Action& action) {
                      [](const DiskAction& disk) { return disk.how != DiskAction::How::rot; },
                      [](const Order&) { return false; }, [](const Recovery&) { return false; },
                      [](const Restoration&) { return false; }, [](const Heal&) { return false; },
-                     [](const Delay&) { return true; },
+                     [](const Delay&) { return true; }, [](const Loss&) { return true; },
                      [](const Mistake& mistake) { return mistake.how != Mistake::How::cut_log; }},
       action);
 }

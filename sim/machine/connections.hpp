@@ -46,6 +46,9 @@ class Links {
   // Adds `by_ns` to a round trip over these links, until end_delay() with the same number.
   virtual void begin_delay(std::uint64_t number, const Cut& links, const Distribution& by_ns) = 0;
   virtual void end_delay(std::uint64_t number) = 0;
+  // Each message on these links is lost with a probability of `ppm`, until end_loss() with the same number.
+  virtual void begin_loss(std::uint64_t number, const Cut& links, std::uint32_t ppm) = 0;
+  virtual void end_loss(std::uint64_t number) = 0;
   // The connections of a place break, at both ends. Answers how many.
   virtual std::size_t break_all(Place end) = 0;
 };

@@ -102,7 +102,7 @@ void Network::send_datagram(Place from, Place to, std::string frame, std::uint32
   if (is_cut(from, to)) return count(coverage_, "messages_cut");
   const auto& link = this->link(from, to);
   auto& random = draws(from, to);
-  if (random.chance(link.loss, FaultSite::loss)) return count(coverage_, "messages_lost");
+  if (random.chance(loss_ppm(from, to), FaultSite::loss)) return count(coverage_, "messages_lost");
   Event event{.kind = EventKind::peer_frame,
               .actor = to,
               .detail = sender,
@@ -238,7 +238,7 @@ void Network::send(ConnectionNumber number, Place from, std::string bytes) {
   const auto to = connection.ends[1 - which];
   const auto segment = ++way.last_segment;
   if (way.unsent.empty()) {
-    if (!is_cut(from, to) && !draws(from, to).chance(link(from, to).loss, FaultSite::loss))
+    if (!is_cut(from, to) && !draws(from, to).chance(loss_ppm(from, to), FaultSite::loss))
       return deliver(number, connection, which, segment, std::move(bytes));
     count(coverage_, is_cut(from, to) ? "messages_cut" : "messages_lost");
     resend_later(number, way, which);
@@ -315,7 +315,7 @@ void Network::resend(ConnectionNumber number, std::uint32_t which) {
   auto& way = connection.ways[which];
   const auto from = connection.ends[which];
   const auto to = connection.ends[1 - which];
-  if (is_cut(from, to) || draws(from, to).chance(link(from, to).loss, FaultSite::loss)) {
+  if (is_cut(from, to) || draws(from, to).chance(loss_ppm(from, to), FaultSite::loss)) {
     const auto timeout = from < servers_ && to < servers_ ? kPeerGivesUpAfter : kGiveUpAfter;
     if (queue_.now() - way.stalled_since >= timeout) return break_both(number, connection);
     return stall(number, way, which);
@@ -434,6 +434,25 @@ void Network::mend(const Cut& links) {
 
 void Network::begin_delay(std::uint64_t number, const Cut& links, const Distribution& by_ns) {
   delays_.emplace(number, Delayed{{links.begin(), links.end()}, by_ns});
+}
+
+void Network::begin_loss(std::uint64_t number, const Cut& links, std::uint32_t ppm) {
+  ++changes_;
+  losses_.emplace(number, Lossy{{links.begin(), links.end()}, ppm});
+}
+
+void Network::end_loss(std::uint64_t number) {
+  ++changes_;
+  losses_.erase(number);
+}
+
+std::uint32_t Network::loss_ppm(Place from, Place to) const {
+  constexpr std::uint64_t kAll = 1'000'000;
+  auto lost = link(from, to).loss;
+  for (const auto& [number, loss] : losses_) {
+    if (loss.links.contains({from, to})) lost += static_cast<std::uint32_t>((kAll - lost) * loss.ppm / kAll);
+  }
+  return lost;
 }
 
 Duration Network::draw_delay(Place from, Place to) {

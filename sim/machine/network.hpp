@@ -102,9 +102,16 @@ class Network : public Connections, public Links {
   Duration draw_delay(Place from, Place to);
   // Returns true while a delay is in force, or a delayed message is under way.
   bool is_delaying() const { return !delays_.empty() || queue_.now() < delayed_until_; }
+  void begin_loss(std::uint64_t number, const Cut& links, std::uint32_t ppm) override;
+  void end_loss(std::uint64_t number) override;
+  // Returns true between begin_loss() and end_loss().
+  bool is_losing() const { return !losses_.empty(); }
+  // Returns the probability that a message is lost now, by the link's own rate or by one of the losses.
+  std::uint32_t loss_ppm(Place from, Place to) const;
   bool is_cut(Place from, Place to) const { return cuts_[from * places_ + to] != 0; }
   // Whether most of what is sent arrives.
-  bool carries(Place from, Place to) const { return !is_cut(from, to) && link(from, to).loss < 500'000; }
+  bool carries(Place from, Place to) const { return !is_cut(from, to) && loss_ppm(from, to) < kHeavyLossPpm; }
+  static constexpr std::uint32_t kHeavyLossPpm = 500'000;
 
   // One way between two places, its rates in parts per million.
   struct Link {
@@ -116,7 +123,7 @@ class Network : public Connections, public Links {
     std::uint64_t bandwidth = 0;
   };
   const Link& link(Place from, Place to) const { return links_[link_of_[from * places_ + to]]; }
-  // How often links were cut or mended: another number, another answer of is_cut().
+  // Rises whenever is_cut() or loss_ppm() may have changed.
   std::uint64_t changes() const { return changes_; }
 
  private:
@@ -144,6 +151,11 @@ class Network : public Connections, public Links {
   struct Delayed {
     std::set<std::pair<Place, Place>> links;
     Distribution by_ns;
+  };
+
+  struct Lossy {
+    std::set<std::pair<Place, Place>> links;
+    std::uint32_t ppm = 0;
   };
 
   Time transmit(Place from, const Event& frame, Duration latency);
@@ -180,6 +192,7 @@ class Network : public Connections, public Links {
   std::uint64_t changes_ = 0;
   std::map<std::uint64_t, Delayed> delays_;
   Time delayed_until_{0};
+  std::map<std::uint64_t, Lossy> losses_;
   std::vector<Time> last_arrival_;  // of datagrams, likewise
   std::map<std::pair<Place, Place>, Transmission> transmissions_;
   std::map<ConnectionNumber, Connection> connections_;

@@ -195,7 +195,7 @@ sim::Duration Network::delay(ConnectionNumber number, Way way) {
   const auto& ends = connections_.at(number);
   auto latency =
       sim::Duration(its.latency_ns.sample(random_)) + links_.draw_delay(ends.from(way), ends.to(way));
-  if (random_.chance(its.loss)) {
+  if (random_.chance(links_.loss_ppm(linked_as(ends.from(way)), linked_as(ends.to(way))))) {
     sim::count(coverage_, "messages_lost");
     latency += kRetransmitAfter;
   }
@@ -213,7 +213,7 @@ bool Network::edit(ConnectionNumber number, Way way, std::string& bytes) {
 
 const sim::Network::Link& Network::link(ConnectionNumber number, Way way) const {
   const auto& ends = connections_.at(number);
-  return links_.link(std::min(ends.from(way), places_ - 1), std::min(ends.to(way), places_ - 1));
+  return links_.link(linked_as(ends.from(way)), linked_as(ends.to(way)));
 }
 
 std::vector<ConnectionNumber> Network::connections_of(Place place) const {

@@ -4,6 +4,7 @@
 // through a port of the relay.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <optional>
@@ -61,6 +62,10 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   void mend(const Cut& links) override;
   void begin_delay(std::uint64_t number, const Cut& links, const sim::Distribution& by_ns) override;
   void end_delay(std::uint64_t number) override;
+  void begin_loss(std::uint64_t number, const Cut& links, std::uint32_t ppm) override {
+    links_.begin_loss(number, links, ppm);
+  }
+  void end_loss(std::uint64_t number) override { links_.end_loss(number); }
   std::size_t break_all(Place end) override;
   // Without power, a machine neither replies nor closes its connections. They break when the power returns.
   void cut_power(Place server) { powerless_.insert(server); }
@@ -107,6 +112,7 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
 
   Ends identify(Place server, std::uint16_t port, std::uint16_t caller_port);
   // An unknown caller has the links of the last place, which no scenario sets apart.
+  Place linked_as(Place place) const { return std::min(place, places_ - 1); }
   const sim::Network::Link& link(ConnectionNumber number, Way way) const;
   std::vector<ConnectionNumber> connections_of(Place place) const;
 

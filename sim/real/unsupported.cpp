@@ -17,6 +17,8 @@ using sim::Selector;
 constexpr const char* kNeedsTestBuild =
     "cannot set the clocks of this lockd and lockctl; pass a test build with --lockd";
 
+constexpr const char* kLossIsDelay = "lost data arrives 200 ms later, as after a TCP retransmission";
+
 class List {
  public:
   void otherwise(std::string path, std::string why) {
@@ -104,8 +106,7 @@ void look_at_all_clocks(const sim::Scenario& scenario, bool skewed, List& list) 
 
 void look_at_network(const sim::Scenario& scenario, List& list) {
   const auto& network = scenario.network;
-  if (may_be(network.loss))
-    list.otherwise("network.loss", "lost data arrives 200 ms later, as after a TCP retransmission");
+  if (may_be(network.loss)) list.otherwise("network.loss", kLossIsDelay);
   if (may_be(network.dup)) list.otherwise("network.dup", "has no effect over TCP");
   if (may_be(network.reorder)) list.otherwise("network.reorder", "has no effect over TCP");
   const auto is_limited = [](const auto& link) { return link.bandwidth.has_value(); };
@@ -128,6 +129,12 @@ void look_at_tuning(const sim::Scenario& scenario, List& list) {
 }
 
 void look_at_step(const sim::Step& step, const std::string& path, List& list) {
+  if (const auto* loss = base::get_if<sim::Loss>(&step.action)) {
+    if (loss->ppm.greatest() < sim::Network::kHeavyLossPpm)
+      list.otherwise(path, kLossIsDelay);
+    else
+      list.never(path, "the relay loses no data twice, so a loss of 0.5 or more is too mild; use a partition");
+  }
   const auto* crash = base::get_if<sim::Crash>(&step.action);
   if (crash && crash->elsewhere) list.never(path, "only the simulator can move a server");
   if (base::holds_alternative<sim::DiskAction>(step.action))
@@ -182,7 +189,7 @@ bool is_measured(const sim::Scenario& scenario, const sim::Bound& bound) {
   // The other counters of clients come from replies that only lockctl sees.
   constexpr std::string_view kOutsideClients[] = {
       "client_crashes",         "delays",     "elections", "hold_ended",     "leader_changes", "lock_granted",
-      "lease_ended_while_held", "partitions", "pauses",    "server_crashes", "stepped_down"};
+      "lease_ended_while_held", "partitions", "pauses", "losses", "server_crashes", "stepped_down"};
   return is_counted(bound.name) && ((!scenario.has_scripts() && !has_only_copies(scenario)) ||
                                     std::ranges::count(kOutsideClients, bound.name) > 0);
 }
@@ -208,6 +215,7 @@ bool is_counted(const std::string& counter) {
                                                     "learners_promoted",
                                                     "lease_ended_while_held",
                                                     "lock_granted",
+                                                    "losses",
                                                     "max_holds",
                                                     "members_added",
                                                     "members_removed",

@@ -110,6 +110,7 @@ const char* verb_of(const Action& action) {
                [](const DiskAction& d) { return verb_of(d.how); }, [](const Order& o) { return verb_of(o); },
                [](const Recovery&) { return "recover"; }, [](const Restoration&) { return "restore"; },
                [](const Heal&) { return "heal"; }, [](const Delay&) { return "delay the messages of"; },
+               [](const Loss&) { return "lose messages of"; },
                [](const Mistake& m) { return verb_of(m.how); }},
       action);
 }

@@ -49,6 +49,7 @@ std::string example_of(std::string_view key) {
       {"name", R"("nightly")"},
       {"p50", R"("1ms")"},
       {"p99", R"("20ms")"},
+      {"probability", "0.2"},
       {"program", R"("locks")"},
       {"raftsim", "1"},
       {"random", R"({"rate": "6/m"})"},
@@ -126,6 +127,8 @@ std::string synonym_advice(std::string_view written, const std::vector<std::stri
                                           {"latency", "by", ""},
                                           {"latency", "latency", "network"},
                                           {"delay", "by", ""},
+                                          {"loss", "probability", ""},
+                                          {"percent", "probability", ""},
                                           {"run", "command", ""},
                                           {"cmd", "command", ""},
                                           {"script", "command", ""},
@@ -148,7 +151,9 @@ std::string synonym_advice(std::string_view written, const std::vector<std::stri
                                           {"skew_clock", "clock_jump", ""},
                                           {"clock", "clock_jump", ""},
                                           {"latency", "delay", ""},
-                                          {"slow", "delay", ""}};
+                                          {"slow", "delay", ""},
+                                          {"drop", "loss", ""},
+                                          {"packet_loss", "loss", ""}};
   std::string elsewhere;
   for (const auto& synonym : kSynonyms) {
     if (written != synonym.written) continue;

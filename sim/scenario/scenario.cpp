@@ -268,6 +268,14 @@ std::uint64_t text_digest(std::string_view text) {
 
 }  // namespace
 
+const Network::Cut* listed_links(const Action& action) {
+  const Network::Cut* links = nullptr;
+  if (const auto* partition = base::get_if<Partition>(&action)) links = &partition->links;
+  if (const auto* delay = base::get_if<Delay>(&action)) links = &delay->links;
+  if (const auto* loss = base::get_if<Loss>(&action)) links = &loss->links;
+  return links != nullptr && !links->empty() ? links : nullptr;
+}
+
 std::optional<Time> Scenario::final_heal() const {
   std::optional<Time> healed;
   Time last_start{0};

@@ -90,6 +90,11 @@ struct Delay {
   Distribution by_ns;  // for a round trip
   Network::Cut links = {};
 };
+// Messages are lost on these one-way links, or else on all links of the selected machines.
+struct Loss {
+  Distribution ppm;  // for each message; drawn when the fault begins
+  Network::Cut links = {};
+};
 // Their connections break.
 struct ResetConnections {};
 // More clients come and ask, so far apart on average all together.
@@ -112,8 +117,11 @@ struct Recovery {};
 // An operator makes a new cluster of the newest backup.
 struct Restoration {};
 struct Heal {};
-using Action = base::Variant<Partition, Crash, Restart, Pause, Suspend, ClockJump, ResetConnections, Flood,
-                             Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal, Mistake, Delay>;
+using Action =
+    base::Variant<Partition, Crash, Restart, Pause, Suspend, ClockJump, ResetConnections, Flood, Bootstrap,
+                  Wipe, DiskAction, Order, Recovery, Restoration, Heal, Mistake, Delay, Loss>;
+// Returns the links that the action has from `sides` or `links`, or null.
+const Network::Cut* listed_links(const Action& action);
 
 struct Step {
   Trigger trigger;

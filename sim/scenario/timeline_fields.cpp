@@ -389,6 +389,10 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   takes({"heal"});
   if (name == "partition") return takes({"shape"}), read_partition(field, scenario, keys);
   if (name == "delay") return read_delay(field, scenario, keys);
+  if (name == "loss") {
+    takes({"probability"});
+    return Loss{field.need("probability")->rates(), read_listed_links(field, scenario, keys)};
+  }
   if (name == "crash") {
     takes({"what", "elsewhere"});
     const auto what = field.find("what");
@@ -406,12 +410,10 @@ std::optional<Selector> usual_targets(const Action& action) {
       base::holds_alternative<Restoration>(action) || base::holds_alternative<Bootstrap>(action) ||
       base::holds_alternative<Order>(action) || base::holds_alternative<Flood>(action))
     return Selector::nobody;
-  if (const auto* delay = base::get_if<Delay>(&action); delay && !delay->links.empty())
-    return Selector::nobody;
+  if (listed_links(action)) return Selector::nobody;
   const auto* partition = base::get_if<Partition>(&action);
   if (!partition) return std::nullopt;
   if (partition->shape == Partition::Shape::bridge) return Selector::one;
-  if (partition->shape == Partition::Shape::links) return Selector::nobody;
   const bool all = partition->shape == Partition::Shape::ring || partition->shape == Partition::Shape::chain;
   return all ? std::optional(Selector::all) : std::nullopt;
 }
@@ -565,6 +567,7 @@ constexpr const char* kStepExamples = R"(
     {"at": "5s", "do": "partition", "sides": [["server:1", "client:1"], ["server:2", "server:3"]],
      "for": "2s"},
     {"at": "5s", "do": "delay", "select": "leader", "by": "200ms", "for": "2s"},
+    {"at": "5s", "do": "loss", "select": "leader", "probability": 0.2, "for": "2s"},
     {"at": "5s", "do": "reset_connections", "select": "server:1"},
     {"at": "5s", "do": "overload", "rate": "5000/s", "for": "3s"},
     {"at": "5s", "do": "bootstrap", "for": "3s"},
@@ -649,7 +652,7 @@ Type step_type() {
       {"when", when_type(), "Run the step when an event occurs."},
       {"do", choice({"partition",  "crash",        "restart",           "pause",
                      "suspend",    "clock_jump",   "reset_connections", "overload",
-                     "bootstrap",  "wipe",         "mistake",           "delay",
+                     "bootstrap",  "wipe",         "mistake", "delay", "loss",
                      "disk",       "reconfigure",  "transfer",          "snapshot",
                      "upgrade",    "raise_level",  "configure",         "recover",
                      "backup",     "restore",      "end_grace",         "heal",
@@ -661,15 +664,15 @@ Type step_type() {
        "Duration of the fault, drawn each time. For `restart` and `upgrade`, the downtime of each server. "
        "Default: until the next `heal` or the end of the work, or 300ms for those two."},
       {"heal", choice({"never"}),
-       "No `heal` step ends this partition, delay, crash, pause or suspend. Default: off."},
+       "No `heal` step ends this partition, delay, loss, crash, pause or suspend. Default: off."},
       {"shape", choice(shapes), "`partition`: which links are cut."},
       {"clients", choice({"random", "near", "far", "both"}),
        "`partition`: which side the clients are on. Default: far for isolate, oneway and swizzle, otherwise "
        "random. In a split of a zone, the clients of other zones are far by default."},
       {"links", array_of(pair_of(text_matching("^(server|client):[0-9]+$")), 1),
-       "`partition`, `delay`: the one-way links, each as [from, to], instead of `select`."},
+       "`partition`, `delay`, `loss`: the one-way links, each as [from, to], instead of `select`."},
       {"sides", array_of(array_of(member_type(), 1), 2),
-       "`partition`, `delay`: lists of machines or server numbers, instead of `select`. It affects the links "
+       "`partition`, `delay`, `loss`: lists of machines or server numbers, instead of `select`. It affects the links "
        "between different lists."},
       {"what", choice({"machine", "process"}),
        "`crash`: whether the machine loses power or only the process is killed. Default: machine."},
@@ -679,7 +682,8 @@ Type step_type() {
       {"by", signed_durations(),
        "`clock_jump`: size of the jump, drawn each time. A wall clock can jump backward. `delay`: time added "
        "to a round trip, drawn per message, at most 1h."},
-      {"of", clock_kind_type(), "`clock_jump`: which clock. Default: wall."},
+      {"probability", probabilities(), "`loss`: probability that a message is lost, drawn each time that the step runs."},
+{"of", clock_kind_type(), "`clock_jump`: which clock. Default: wall."},
       {"rate", frequency(), "`overload`: total request rate of the additional clients, such as 5000/s."},
       {"how", choice(hows),
        "`disk`: kind of fault. `mistake`: `clone`, `old_copy`, `cut_log`, `foreign`, `test_copy` or "

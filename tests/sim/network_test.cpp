@@ -35,6 +35,18 @@ TEST_F(NetworkTest, DropsDatagramsOnALinkThatIsCutAndNoOther) {
   EXPECT_EQ(arrivals(network), Texts{"back"});
 }
 
+TEST_F(NetworkTest, AddsEachLossToTheRateOfItsLinksUntilItEnds) {
+  auto network = make({.loss = 200'000});
+  network.begin_loss(1, {{0, 1}}, 500'000);
+  network.begin_loss(2, {{0, 1}, {0, 2}}, 250'000);
+  EXPECT_EQ(network.loss_ppm(0, 1), 700'000u);
+  EXPECT_EQ(network.loss_ppm(1, 0), 200'000u);
+  EXPECT_FALSE(network.carries(0, 1));
+  network.end_loss(1);
+  EXPECT_EQ(network.loss_ppm(0, 1), 400'000u);
+  EXPECT_TRUE(network.carries(0, 1));
+}
+
 TEST_F(NetworkTest, LosesWhatIsOnItsWayWhenTheLinkIsCut) {
   auto network = make();
   network.send_datagram(0, 1, "lost");

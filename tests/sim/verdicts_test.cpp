@@ -105,6 +105,51 @@ TEST(DelayStep, IsAddedToEachRoundTripWhileItLasts) {
   EXPECT_LT(wait(R"("select": "client:1")", "8s"), 50u);
 }
 
+RunResult play_loss(const std::string& keys) {
+  return play({line("lockctl run -t 3s a -- sleep 20")}, R"({"at": "3s", "do": "loss", )" + keys + "}");
+}
+
+TEST(LossStep, LosesMessagesOnItsLinksWhileItLasts) {
+  const auto kills = [](const std::string& keys) {
+    const auto result = play_loss(R"("probability": 1, )" + keys);
+    EXPECT_EQ(failed_check(result), "") << keys;
+    EXPECT_EQ(result.coverage.at("losses"), 1u);
+    return result.figures.at("commands_killed");
+  };
+  EXPECT_EQ(kills(R"("select": "client:1", "for": "5s")"), 1u);
+  EXPECT_EQ(kills(R"("select": "client:1", "for": "100ms")"), 0u);
+  EXPECT_EQ(kills(R"("sides": [["client:1"], ["any"]], "for": "5s")"), 1u);
+  EXPECT_EQ(kills(R"("links": [["server:1", "server:2"]], "for": "5s")"), 0u);
+}
+
+TEST(LossStep, EndsWithAHealUnlessItIsPermanent) {
+  const auto kills = [](const std::string& heal) {
+    return play_loss(R"("probability": 1, "select": "client:1")" + heal +
+                     R"(}, {"at": "3100ms", "do": "heal")")
+        .figures.at("commands_killed");
+  };
+  EXPECT_EQ(kills(""), 0u);
+  EXPECT_EQ(kills(R"(, "heal": "never")"), 1u);
+}
+
+TEST(LossStep, NeedsAProbabilityAbove0ToHaveAnEffect) {
+  EXPECT_THAT(play_loss(R"("probability": 0.1, "select": "all", "for": "1s")").idle, IsEmpty());
+  EXPECT_EQ(play_loss(R"("probability": 0, "select": "all", "for": "1s")").idle.size(), 1u);
+  EXPECT_THAT(error_of(R"({"at": "1s", "do": "loss", "select": "all", "rate": 0.1})"),
+              HasSubstr(R"('probability' is missing; example: "probability": 0.2)"));
+}
+
+TEST(LossStep, IsShrunkToTheMachineAndTheTimeThatMatter) {
+  const auto text = text_of({line("lockctl run -t 3s a -- sleep 20")},
+                            R"({"at": "2s", "do": "loss", "select": "one", "probability": 0.01, "for": "1s"},
+                               {"at": "3s", "do": "loss", "select": "client:any", "probability": 1, "for": "16s"})",
+                            R"("expect": {"commands_killed": 0})");
+  const auto shrunk = scenario_of(shrink(text, 1, "small", {}).value().text);
+  ASSERT_EQ(std::ranges::count(shrunk.timeline, "loss", &Step::words), 1);
+  EXPECT_EQ(shrunk.timeline.front().select.number, 1u);
+  EXPECT_LT(Duration(shrunk.timeline.front().duration_ns.value().greatest()), 16s);
+}
+
 TEST(FaultThatNoClientMeets, HasNoEffect) {
   const auto idle = [](const std::string& step) {
     return play({line("lockctl run a -- sleep 2"), line("lockctl run b -- sleep 2", "10s")},

@@ -109,7 +109,7 @@ void Disturbances::look_at_groups() {
 
 void Disturbances::look_at_cluster() {
   const auto& world = deployment_.surroundings;
-  const bool has_lost = has_risen("messages_lost");
+  const bool has_lost = has_risen("messages_lost") || deployment_.network.is_losing();
   set(kNobody, "the network lost messages", has_risen("frames_corrupted") || has_lost);
   set(kNobody, "messages were delayed", deployment_.network.is_delaying());
   set(kNobody, "connections were reset", has_risen("connections_reset"));

@@ -127,7 +127,7 @@ bool LivenessChecks::must_serve(Place server) const {
 
 bool LivenessChecks::is_impaired() const {
   return deployment_.clients.crowd().is_active() || faults_.slows_disks() || deployment_.strays.any_up() ||
-         deployment_.network.is_delaying();
+         deployment_.network.is_delaying() || deployment_.network.is_losing();
 }
 
 StablePeriod LivenessChecks::stable_period() const {

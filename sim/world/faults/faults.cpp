@@ -59,13 +59,6 @@ void add_senders(const Links::Cut& links, std::vector<Place>& targets) {
   }
 }
 
-const Links::Cut* listed_links(const Action& action) {
-  const auto* partition = base::get_if<Partition>(&action);
-  const auto* delay = base::get_if<Delay>(&action);
-  const auto* links = partition != nullptr ? &partition->links : delay != nullptr ? &delay->links : nullptr;
-  return links != nullptr && !links->empty() ? links : nullptr;
-}
-
 // Returns Exposure::clients. A link between two clients carries nothing.
 std::vector<Place> exposed_clients(const Action& action, const std::vector<Place>& targets, Place servers) {
   const auto* links = listed_links(action);
@@ -217,12 +210,11 @@ void Faults::cut(Active& active, const Partition& partition) {
   network_.cut(active.cut);
 }
 
-void Faults::delay(const Active& active, const Delay& delay) {
-  count(coverage_, "delays");
+// Returns the links that a delay or a loss lists, or else all links of its targets.
+Links::Cut Faults::affected_links(const Active& active) {
+  if (const auto* links = listed_links(active.action)) return *links;
   const Partition around{.shape = Partition::Shape::isolate, .clients = ClientSide::far};
-  const auto links =
-      delay.links.empty() ? links_cut_by(around, ground(), active.targets, random_) : delay.links;
-  network_.begin_delay(active.number, links, delay.by_ns);
+  return links_cut_by(around, ground(), active.targets, random_);
 }
 
 // A restart ends a crash that has no end of its own.
@@ -318,8 +310,15 @@ Obstacle Faults::carry_out(Active& active) {
            return unless(jump.by_ns.least() != 0 || jump.by_ns.greatest() != 0, "it jumps by 0s");
          },
          [&](const Delay& its) {
-           delay(active, its);
+           count(coverage_, "delays");
+           network_.begin_delay(active.number, affected_links(active), its.by_ns);
            return unless(its.by_ns.greatest() > 0, "it delays by 0s");
+         },
+         [&](const Loss& loss) {
+           count(coverage_, "losses");
+           const auto ppm = static_cast<std::uint32_t>(loss.ppm.sample(random_));
+           network_.begin_loss(active.number, affected_links(active), ppm);
+           return unless(ppm > 0, "its probability is 0");
          },
          [&](const ResetConnections&) {
            std::size_t broken = 0;
@@ -450,6 +449,10 @@ void Faults::end(const Active& active) {
                  [&](const Delay&) {
                    stage_.tell("end of: " + active.told);
                    network_.end_delay(active.number);
+                 },
+                 [&](const Loss&) {
+                   stage_.tell("end of: " + active.told);
+                   network_.end_loss(active.number);
                  },
                  [&](const DiskAction& disk) {
                    stage_.tell("end of: " + active.told);

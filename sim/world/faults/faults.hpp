@@ -166,7 +166,7 @@ class Faults {
   void swizzle(std::uint64_t step, const Active& whole, Duration time);
   Ground ground() const;
   void cut(Active& active, const Partition& partition);
-  void delay(const Active& active, const Delay& delay);
+  Links::Cut affected_links(const Active& active);
   void restart(const std::vector<Place>& targets);
   void move_clocks(const ClockJump& jump, const std::vector<Place>& targets);
   bool matches(const When& when, const Happening& happening) const;

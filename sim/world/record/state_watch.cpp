@@ -88,7 +88,8 @@ void StateWatch::follow_touches(bool anew) {
           watched_.network.is_cut(place, other->place()) || watched_.network.is_cut(other->place(), place);
       if (other != server && other->id() && cut) ++apart;
       const auto& link = watched_.network.link(place, other->place());
-      lossy |= link.loss > 0 || link.dup > 0 || link.reorder > 0 || link.corrupt > 0;
+      lossy |= watched_.network.loss_ppm(place, other->place()) > 0 || link.dup > 0 || link.reorder > 0 ||
+               link.corrupt > 0;
     }
     std::uint32_t touches = lossy ? touch::lossy_network : 0u;
     if (apart > 0) touches |= apart + 1u >= settled ? touch::cut_off : touch::cut_off_partly;

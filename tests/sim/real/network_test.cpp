@@ -119,6 +119,20 @@ TEST_F(RealNetwork, HoldsWhatACutLinkCarriesUntilItIsMended) {
   ::close(caller);
 }
 
+TEST_F(RealNetwork, RetransmitsWhatALossTakesUntilItEnds) {
+  const auto connection = network.connect(kClient, 0);
+  network.begin_loss(1, {{kClient, 0}}, 1'000'000);
+  network.send(connection, kClient, "lost");
+  const int caller = accept();
+  EXPECT_TRUE(server_hears(caller, "lost"));
+  EXPECT_EQ(network.longest_delay(), 200ms);
+  network.end_loss(1);
+  network.send(connection, kClient, "kept");
+  EXPECT_TRUE(server_hears(caller, "kept"));
+  EXPECT_EQ(coverage.at("messages_lost"), 1u);
+  ::close(caller);
+}
+
 TEST_F(RealNetwork, BreaksAConnectionThatIsCutForTooLong) {
   const auto connection = network.connect(kClient, 0);
   network.cut({{kClient, 0}});

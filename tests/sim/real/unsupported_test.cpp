@@ -91,5 +91,14 @@ TEST(CutShort, LeavesAStoryAloneThatEndsEarlier) {
   EXPECT_EQ(whole.timeline.size(), 5u);
 }
 
+TEST(Unplayed, HasALossOnlyIfItTakesMostMessages) {
+  const auto loss = [](const std::string& probability) {
+    return not_run(R"("workload": [{"program": "locks"}],
+        "timeline": [{"at": "1s", "do": "loss", "select": "all", "probability": )" + probability + "}]", false);
+  };
+  EXPECT_THAT(loss("0.49"), testing::IsEmpty());
+  EXPECT_THAT(loss("0.5"), testing::ElementsAre("timeline[0]"));
+}
+
 }  // namespace
 }  // namespace real

@@ -133,7 +133,7 @@ void look_at_step(const sim::Step& step, const std::string& path, List& list) {
     if (loss->ppm.greatest() < sim::Network::kHeavyLossPpm)
       list.otherwise(path, kLossIsDelay);
     else
-      list.never(path, "the relay loses no data twice, so a loss of 0.5 or more is too mild; use a partition");
+      list.never(path, "the relay only delays lost data; write a probability below 0.5, or a partition");
   }
   const auto* crash = base::get_if<sim::Crash>(&step.action);
   if (crash && crash->elsewhere) list.never(path, "only the simulator can move a server");
@@ -188,8 +188,8 @@ bool is_measured(const sim::Scenario& scenario, const sim::Bound& bound) {
   }
   // The other counters of clients come from replies that only lockctl sees.
   constexpr std::string_view kOutsideClients[] = {
-      "client_crashes",         "delays",     "elections", "hold_ended",     "leader_changes", "lock_granted",
-      "lease_ended_while_held", "partitions", "pauses", "losses", "server_crashes", "stepped_down"};
+      "client_crashes",         "delays",     "elections", "hold_ended", "leader_changes", "lock_granted",
+      "lease_ended_while_held", "partitions", "pauses",    "losses",     "server_crashes", "stepped_down"};
   return is_counted(bound.name) && ((!scenario.has_scripts() && !has_only_copies(scenario)) ||
                                     std::ranges::count(kOutsideClients, bound.name) > 0);
 }

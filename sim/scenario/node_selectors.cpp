@@ -54,8 +54,22 @@ std::vector<Place> read_places(const Field& field, const std::string& text, cons
   return {};
 }
 
+std::vector<Place> read_servers(const Field& field, const std::string& text, const Scenario& scenario) {
+  if (text.starts_with("server:") || text.starts_with("zone:") || text == "any")
+    return read_places(field, text, scenario);
+  field.fail("unknown server '" + text + "'" + suggestion(text, {"server:N", "server:any", "zone:Z"}));
+  return {};
+}
+
+bool is_any(const Field& member) {
+  const auto text = member.is_string() ? member.text() : "";
+  return text == "any" || text == "server:any" || text == "client:any";
+}
+
 std::vector<Place> read_member(const Field& field, const Scenario& scenario) {
   if (field.is_string()) return read_places(field, field.text(), scenario);
+  if (!base::parse_integer<std::int64_t>(field.shown()))
+    field.fail("expected a name such as \"server:1\", or the number of a server, not " + field.shown());
   return {static_cast<Place>(field.integer(1, scenario.machines()) - 1)};
 }
 

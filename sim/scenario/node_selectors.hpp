@@ -21,8 +21,13 @@ std::vector<Place> read_zone(const Field& field, const std::string& text, const 
 // `text` is server:N, server:any, client:N, client:any, zone:Z, or any; `field` is blamed where it is not.
 std::vector<Place> read_places(const Field& field, const std::string& text, const Scenario& scenario);
 
+// The same for a key that only servers have.
+std::vector<Place> read_servers(const Field& field, const std::string& text, const Scenario& scenario);
+
 // `cluster.zones`, after the numbers of servers and clients: {"a": [1, 2, "client:3"], …}.
 void read_zones(const Field& field, Scenario& scenario);
+// Returns whether the member is any, server:any or client:any.
+bool is_any(const Field& member);
 // Reads the number of a server, or a name as read_places() does.
 std::vector<Place> read_member(const Field& field, const Scenario& scenario);
 

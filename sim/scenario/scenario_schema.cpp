@@ -20,8 +20,8 @@ namespace {
 constexpr std::int64_t kSeedCountMax = 100'000'000;
 
 constexpr const char* kScenarioExamples = R"(
-    {"raftsim": 1, "name": "clone", "cluster": {"servers": 1, "joiners": 1}, "workload": [{"program": "locks"}],
-     "checks": ["raft_invariants"],
+    {"raftsim": 1, "name": "clone", "cluster": {"servers": 1, "joiners": 1},
+     "workload": [{"program": "locks"}], "checks": ["raft_invariants"],
      "timeline": [{"at": "5s", "do": "mistake", "how": "clone", "select": "leader", "for": "8s"}]},
     {"raftsim": 1, "name": "test-copy", "cluster": {"servers": 3, "joiners": 1},
      "workload": [{"program": "locks"}], "checks": ["raft_invariants"],

@@ -45,10 +45,9 @@ const std::vector<std::pair<std::string, Order::Kind>> kChanges = {{"add", Order
                                                                    {"priority", Order::Kind::priority}};
 const std::vector<std::string> kMistakes = {"clone",   "old_copy",  "cut_log",
                                             "foreign", "test_copy", "restore_one"};
-constexpr Partition::Shape kShapes[] = {Partition::Shape::split,   Partition::Shape::isolate,
-                                        Partition::Shape::oneway,  Partition::Shape::bridge,
-                                        Partition::Shape::ring,    Partition::Shape::chain,
-                                        Partition::Shape::swizzle, Partition::Shape::links};
+constexpr Partition::Shape kShapes[] = {
+    Partition::Shape::split, Partition::Shape::isolate, Partition::Shape::oneway,  Partition::Shape::bridge,
+    Partition::Shape::ring,  Partition::Shape::chain,   Partition::Shape::swizzle, Partition::Shape::links};
 const std::vector<std::string> kTriggers = {"at", "every", "random", "when"};
 
 // What an event tells beside the server it happened at.
@@ -74,17 +73,20 @@ Tells told_by(const std::string& event) {
 }
 
 // What is asked of an event that it never tells would never be met.
-void check_condition(const Field& field, const std::string& key, const std::string& value, const When& when,
-                     const Scenario& scenario) {
+std::string read_condition(const Field& field, const std::string& key, const When& when,
+                           const Scenario& scenario) {
   const auto tells = told_by(when.event);
   const bool told = key == "server" || (key == "lock" && tells.lock) || (key == "state" && tells.state) ||
                     (key == "client" && tells.client) || (key == "reason" && !tells.reasons.empty());
-  if (!told) return field.fail("the event '" + when.event + "' has no " + key);
-  if (key == "reason" && std::ranges::find(tells.reasons, value) == tells.reasons.end())
-    return field.fail("unknown reason '" + value + "'" + suggestion(value, tells.reasons));
-  if (key != "client" && key != "server") return;
+  if (!told) field.fail("the event '" + when.event + "' has no " + key);
+  if (key == "reason") return field.name("reason", tells.reasons);
+  if (key != "client" && key != "server")
+    return base::parse_integer<std::uint32_t>(field.shown()) ? field.shown() : field.text();
   const auto many = key == "client" ? scenario.clients : scenario.machines();
-  (void)read_number(field, value, "", many);
+  if (!field.is_string()) return std::to_string(field.integer(1, many));
+  const auto number = read_number(field, field.text(), "", many);
+  if (!number) field.fail("omit this key to match any " + key);
+  return std::to_string(*number);
 }
 
 When read_when(const Field& field, const Scenario& scenario) {
@@ -95,10 +97,8 @@ When read_when(const Field& field, const Scenario& scenario) {
   if (const auto f = field.find("every")) when.every = static_cast<std::uint64_t>(f->integer());
   if (const auto f = field.find("where")) {
     f->only();
-    for (const auto& [key, value] : f->members()) {
-      when.where[key] = value.is_string() ? value.text() : std::to_string(value.integer(1, 1000));
-      check_condition(value, key, when.where[key], when, scenario);
-    }
+    for (const auto& [key, value] : f->members())
+      when.where[key] = read_condition(value, key, when, scenario);
   }
   return when;
 }
@@ -139,15 +139,24 @@ std::string machine_text(const Field& field) {
   return field.text();
 }
 
-// One machine by its name; clients stand behind the servers.
-Place read_place(const Field& field, const Scenario& scenario) {
-  Selection one;
-  const auto text = machine_text(field);
-  const bool client = numbered(field, text, "client:", scenario.clients, one);
-  if (!client && !numbered(field, text, "server:", scenario.machines(), one))
-    field.fail("expected the name of one server or client, such as server:1, not '" + text + "'");
-  if (!one.number) return field.fail("expected a number, not '" + text + "'"), Place(0);
-  return *one.number - 1 + (client ? scenario.machines() : 0);
+// Each end is read as a member of a side, so `any` stands for the machines that the other end does not name.
+void add_link_ends(const Field& from, const Field& to, const Scenario& scenario, Network::Cut& links) {
+  constexpr std::size_t kLinksMax = 2'000'000;
+  const auto read_end = [&](const Field& end, const Field& other) {
+    const auto named = read_member(end, scenario);
+    std::set<Place> places(named.begin(), named.end());
+    if (!is_any(end) || is_any(other)) return places;
+    for (const auto place : read_member(other, scenario)) places.erase(place);
+    return places;
+  };
+  const auto senders = read_end(from, to), receivers = read_end(to, from);
+  if (links.size() + senders.size() * receivers.size() > kLinksMax)
+    from.fail("the step has more than " + std::to_string(kLinksMax) + " links; list each link once");
+  for (const auto sender : senders) {
+    for (const auto receiver : receivers) {
+      if (sender != receiver) links.emplace_back(sender, receiver);
+    }
+  }
 }
 
 Network::Cut read_links(const Field& field, const Scenario& scenario) {
@@ -155,11 +164,29 @@ Network::Cut read_links(const Field& field, const Scenario& scenario) {
   for (const auto& link : field.elements()) {
     const auto ends = link.elements();
     if (ends.size() != 2) return link.fail("expected [from, to]"), links;
-    const auto from = read_place(ends[0], scenario);
-    links.emplace_back(from, read_place(ends[1], scenario));
+    add_link_ends(ends[0], ends[1], scenario, links);
   }
-  if (links.empty()) field.fail("expected at least one link");
+  if (links.empty()) field.fail("expected at least one link between two machines");
   return links;
+}
+
+// `any` would be one machine in `select`, but all of them in a list, so it is refused here.
+std::vector<Place> read_selected(const Field& field, const Scenario& scenario) {
+  std::vector<Place> places;
+  std::set<Place> known;
+  for (const auto& member : field.elements()) {
+    const auto text = member.is_string() ? member.text() : "server:";
+    const bool is_named =
+        text.starts_with("server:") || text.starts_with("client:") || text.starts_with("zone:");
+    if (!is_named || is_any(member))
+      member.fail("expected the name of one server or client, such as server:1, or a zone, not '" + text +
+                  "'; other selectors cannot be in an array");
+    for (const auto place : read_member(member, scenario)) {
+      if (known.insert(place).second) places.push_back(place);
+    }
+  }
+  if (places.empty()) field.fail("expected at least one name");
+  return places;
 }
 
 // Returns the links between different sides. `any` stands for the machines that no side names, and a machine
@@ -174,11 +201,9 @@ Network::Cut read_sides(const Field& field, const Scenario& scenario) {
     const auto members = sides[side].elements();
     if (members.empty()) sides[side].fail("expected at least one server or client");
     for (const auto& member : members) {
-      const std::string selector = member.is_string() ? member.text() : "";
-      const bool is_any = selector == "any" || selector.ends_with(":any");
       for (const auto place : read_member(member, scenario)) {
-        if (is_any) others.emplace_back(place, side);
-        if (!is_any && side_of.emplace(place, side).first->second != side)
+        if (is_any(member)) others.emplace_back(place, side);
+        if (!is_any(member) && side_of.emplace(place, side).first->second != side)
           member.fail("an earlier side has this machine too; list each machine once");
       }
     }
@@ -209,8 +234,7 @@ Selection read_selection(const Field& field, const Scenario& scenario) {
   Selection selection;
   if (field.is_array()) {
     selection.selector = Selector::places;
-    for (const auto& name : field.elements()) selection.places.push_back(read_place(name, scenario));
-    if (selection.places.empty()) field.fail("expected at least one name");
+    selection.places = read_selected(field, scenario);
     return selection;
   }
   const auto text = machine_text(field);
@@ -397,8 +421,7 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
     takes({"what", "elsewhere"});
     const auto what = field.find("what");
     const auto elsewhere = field.find("elsewhere");
-    return Crash{what && what->name("part") == "process",
-                 elsewhere && elsewhere->truth()};
+    return Crash{what && what->name("part") == "process", elsewhere && elsewhere->truth()};
   }
   if (name == "suspend") return Suspend{};
   return Pause{};
@@ -622,7 +645,7 @@ Type selection_type() {
   auto names = names_in(kPlainSelectors);
   names.insert(names.end(), {"client:any", "server:any"});
   return one_of({choice(names), text_matching("^(holder:.+|(client|server):[0-9]+|zone:.+)$"),
-                 array_of(text_matching("^(server|client):[0-9]+$"), 1)});
+                 array_of(one_of({integer(1), text_matching("^((server|client):[0-9]+|zone:.+)$")}), 1)});
 }
 
 Type clock_kind_type() {
@@ -650,13 +673,13 @@ Type step_type() {
       {"every", durations(), "Repeat the step at this interval, drawn each time. At least 1ms."},
       {"random", random, "Repeat the step at random intervals."},
       {"when", when_type(), "Run the step when an event occurs."},
-      {"do", choice({"partition",  "crash",        "restart",           "pause",
-                     "suspend",    "clock_jump",   "reset_connections", "overload",
-                     "bootstrap",  "wipe",         "mistake", "delay", "loss",
-                     "disk",       "reconfigure",  "transfer",          "snapshot",
-                     "upgrade",    "raise_level",  "configure",         "recover",
-                     "backup",     "restore",      "end_grace",         "heal",
-                     "move_names", "move_replica", "list_names"}),
+      {"do", choice({"partition", "crash",      "restart",           "pause",
+                     "suspend",   "clock_jump", "reset_connections", "overload",
+                     "bootstrap", "wipe",       "mistake",           "delay",
+                     "loss",      "disk",       "reconfigure",       "transfer",
+                     "snapshot",  "upgrade",    "raise_level",       "configure",
+                     "recover",   "backup",     "restore",           "end_grace",
+                     "heal",      "move_names", "move_replica",      "list_names"}),
        "Action to perform.", kRequired},
       {"select", selection_type(),
        "Target machines: a selector, or an array such as [\"server:1\", \"client:4\"]."},
@@ -669,11 +692,11 @@ Type step_type() {
       {"clients", choice({"random", "near", "far", "both"}),
        "`partition`: which side the clients are on. Default: far for isolate, oneway and swizzle, otherwise "
        "random. In a split of a zone, the clients of other zones are far by default."},
-      {"links", array_of(pair_of(text_matching("^(server|client):[0-9]+$")), 1),
+      {"links", array_of(pair_of(member_type()), 1),
        "`partition`, `delay`, `loss`: the one-way links, each as [from, to], instead of `select`."},
       {"sides", array_of(array_of(member_type(), 1), 2),
-       "`partition`, `delay`, `loss`: lists of machines or server numbers, instead of `select`. It affects the links "
-       "between different lists."},
+       "`partition`, `delay`, `loss`: lists of machines or server numbers, instead of `select`. It "
+       "affects the links between different lists."},
       {"what", choice({"machine", "process"}),
        "`crash`: whether the machine loses power or only the process is killed. Default: machine."},
       {"elsewhere", boolean(),
@@ -682,8 +705,9 @@ Type step_type() {
       {"by", signed_durations(),
        "`clock_jump`: size of the jump, drawn each time. A wall clock can jump backward. `delay`: time added "
        "to a round trip, drawn per message, at most 1h."},
-      {"probability", probabilities(), "`loss`: probability that a message is lost, drawn each time that the step runs."},
-{"of", clock_kind_type(), "`clock_jump`: which clock. Default: wall."},
+      {"probability", probabilities(),
+       "`loss`: probability that a message is lost, drawn each time that the step runs."},
+      {"of", clock_kind_type(), "`clock_jump`: which clock. Default: wall."},
       {"rate", frequency(), "`overload`: total request rate of the additional clients, such as 5000/s."},
       {"how", choice(hows),
        "`disk`: kind of fault. `mistake`: `clone`, `old_copy`, `cut_log`, `foreign`, `test_copy` or "
@@ -701,7 +725,8 @@ Type step_type() {
       {"hold_level", flag(), "`upgrade`: start the server with `--hold-level`. Default: off."},
   });
   return step.examples(kStepExamples).with(R"(
-      "oneOf": [{"required": ["at"]}, {"required": ["every"]}, {"required": ["random"]}, {"required": ["when"]}])");
+      "oneOf": [{"required": ["at"]}, {"required": ["every"]}, {"required": ["random"]},
+                {"required": ["when"]}])");
 }
 
 Type jumps_type() {

@@ -47,8 +47,8 @@ void read_network(const Field& field, Scenario& scenario) {
   for (const auto& link : links->elements()) {
     link.only();
     Network::Override own;
-    if (const auto f = link.need("from")) own.from = read_places(*f, f->text(), scenario);
-    if (const auto f = link.need("to")) own.to = read_places(*f, f->text(), scenario);
+    if (const auto f = link.need("from")) own.from = read_member(*f, scenario);
+    if (const auto f = link.need("to")) own.to = read_member(*f, scenario);
     read_link(link, own);
     scenario.links.push_back(std::move(own));
   }
@@ -60,7 +60,7 @@ void read_own_disks(const Field& field, Scenario& scenario) {
     const auto latency = value.need("latency");
     if (!latency) continue;
     if (name.starts_with("client:")) value.fail("only servers have disks");
-    for (const auto place : read_places(value, name, scenario))
+    for (const auto place : read_servers(value, name, scenario))
       scenario.disk.own_latency_ns.insert_or_assign(place, latency->durations());
   }
 }
@@ -80,8 +80,8 @@ namespace syntax {
 
 Type network_type() {
   const auto link = object({
-      {"from", places_type(), "Sending machines.", kRequired},
-      {"to", places_type(), "Receiving machines.", kRequired},
+      {"from", member_type(), "Sending machines.", kRequired},
+      {"to", member_type(), "Receiving machines.", kRequired},
       {"latency", durations(),
        "Message latency on these links, drawn per message. Default: as in `network`."},
       {"loss", probabilities(),

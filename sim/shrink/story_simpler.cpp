@@ -37,6 +37,11 @@ std::optional<std::uint32_t> numbered(const std::string& text, const std::string
   return static_cast<std::uint32_t>(std::stoul(digits));
 }
 
+// A list of machines may have the number of a server.
+std::string member_name(const ordered_json& member) {
+  return member.is_string() ? member.get<std::string>() : "server:" + member.dump();
+}
+
 // Steps and links without the machines for which `gone` says so.
 void forget(ordered_json& timeline, const std::function<bool(const std::string&)>& gone) {
   auto kept = ordered_json::array();
@@ -50,7 +55,8 @@ void forget(ordered_json& timeline, const std::function<bool(const std::string&)
       if (!step.contains(key) || !step[key].is_array()) continue;
       auto left = ordered_json::array();
       for (const auto& part : step[key]) {
-        const bool goes = part.is_array() ? gone(part[0]) || gone(part[1]) : gone(part);
+        const bool goes = part.is_array() ? gone(member_name(part[0])) || gone(member_name(part[1]))
+                                          : gone(member_name(part));
         if (!goes) left.push_back(part);
       }
       step[key] = left;

@@ -139,7 +139,7 @@ class ScenarioFields {
                                                         {"occurrence", "count"},
                                                         {"ppm", "ppm"},
                                                         {"frequency", "frequency"},
-                                                        {"place", "machines"},
+                                                        {"member", "machines"},
                                                         {"time_bound", "limits"},
                                                         {"count_bound", "number or limits"}};
   // The values of these keys have a page or a table of their own.

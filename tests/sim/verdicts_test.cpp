@@ -150,6 +150,15 @@ TEST(LossStep, IsShrunkToTheMachineAndTheTimeThatMatter) {
   EXPECT_LT(Duration(shrunk.timeline.front().duration_ns.value().greatest()), 16s);
 }
 
+TEST(Links, CanBeShrunkIfTheyHaveNumbersAndSets) {
+  const auto text =
+      text_of({line("lockctl run -t 3s a -- sleep 20"), line("lockctl run b -- true")},
+              R"({"at": "3s", "do": "partition", "links": [[3, 2], ["client:1", "any"]], "for": "9s"})",
+              R"("expect": {"commands_killed": 0})");
+  const auto shrunk = json::parse(shrink(text, 1, "small", {}).value().text);
+  EXPECT_EQ(shrunk["timeline"][0]["links"].dump(), R"([["client:1","any"]])");
+}
+
 TEST(FaultThatNoClientMeets, HasNoEffect) {
   const auto idle = [](const std::string& step) {
     return play({line("lockctl run a -- sleep 2"), line("lockctl run b -- sleep 2", "10s")},

@@ -1,7 +1,7 @@
 #include "sim/scenario/world_fields.hpp"
 
 #include <algorithm>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 namespace sim {
 namespace {
@@ -21,6 +21,8 @@ std::string world_error(const std::string& more) {
   return scenario.ok() ? "none" : scenario.error();
 }
 
+using testing::HasSubstr;
+
 const std::string kZones =
     R"("cluster": {"servers": 3, "clients": 2, "zones": {"a": [1, "client:2"], "b": [2, 3]}}, )";
 
@@ -32,6 +34,53 @@ TEST(WorldFields, ReadsZonesAsPlaces) {
   EXPECT_EQ(scenario->links[0].from, (std::vector<Place>{0, 4}));
   EXPECT_EQ(scenario->links[0].to.size(), 5u);
   EXPECT_FALSE(scenario->links[0].latency_ns);
+}
+
+std::string crash_of(const std::string& select) {
+  return kZones + R"("timeline": [{"at": "1s", "do": "crash", "select": )" + select + "}]";
+}
+
+std::string cut_of(const std::string& links, const std::string& cluster = kZones) {
+  return cluster + R"("timeline": [{"at": "1s", "do": "partition", "links": )" + links + "}]";
+}
+
+TEST(Machines, AreTheSameInLinksAsInSides) {
+  const auto links = [](const std::string& listed) {
+    return *listed_links(parse(cut_of(listed)).value().timeline.at(0).action);
+  };
+  EXPECT_EQ(links(R"([[1, 2], [3, "client:1"]])"), (Network::Cut{{0, 1}, {2, 3}}));
+  EXPECT_EQ(links(R"([["client:any", "server:1"]])"), (Network::Cut{{3, 0}, {4, 0}}));
+  EXPECT_EQ(links(R"([["zone:b", "server:any"]])"), (Network::Cut{{1, 0}, {2, 0}}));
+  EXPECT_EQ(links(R"([["zone:b", "zone:b"]])"), (Network::Cut{{1, 2}, {2, 1}}));
+  EXPECT_EQ(links(R"([["any", "any"]])").size(), 20u);
+  EXPECT_THAT(world_error(cut_of("[[1, 1]]")), HasSubstr("between two machines"));
+  EXPECT_THAT(world_error(cut_of("[[[1], [2]]]")), HasSubstr("or the number of a server, not an array"));
+  EXPECT_THAT(world_error(cut_of("[[1, 4]]")), HasSubstr("expected an integer from 1 to 3"));
+}
+
+TEST(Machines, MakeALimitedNumberOfLinks) {
+  const std::string large = R"("cluster": {"servers": 200, "clients": 1000}, )";
+  EXPECT_EQ(world_error(cut_of(R"([["any", "any"]])", large)), "none");
+  EXPECT_THAT(world_error(cut_of(R"([["any", "any"], ["any", "any"]])", large)), HasSubstr("more than 2000000 links"));
+}
+
+TEST(Machines, AreNumbersNamesOrZonesInAnyList) {
+  EXPECT_EQ(parse(crash_of(R"([2, "zone:b", "client:1"])")).value().timeline.at(0).select.places,
+            (std::vector<Place>{1, 2, 3}));
+  EXPECT_EQ(parse(R"("network": {"links": [{"from": 2, "to": 3}]})").value().links.at(0).to, std::vector<Place>{2});
+  EXPECT_THAT(world_error(crash_of(R"(["server:any"])")), HasSubstr("cannot be in an array"));
+}
+
+TEST(Machines, AreNotSuggestedInAFormThatIsRefused) {
+  EXPECT_THAT(world_error(R"("disk": {"nodes": {"1": {"latency": "1s"}}})"),
+              testing::EndsWith("expected one of: server:N, server:any, zone:Z"));
+  const auto where = [](const std::string& client) {
+    return world_error(kZones + R"("timeline": [{"do": "heal",
+        "when": {"event": "lock_granted", "where": {"client": )" + client + "}}}]");
+  };
+  EXPECT_EQ(where("2"), "none");
+  EXPECT_THAT(where("0"), HasSubstr("expected an integer from 1 to 2,"));
+  EXPECT_THAT(where(R"("any")"), HasSubstr("omit this key"));
 }
 
 TEST(WorldFields, NamesTheNearestZone) {
@@ -182,7 +231,7 @@ TEST(TimelineFields, RefusesWhatAnEventNeverTells) {
             std::string::npos);
   EXPECT_NE(when("hold_ended", R"("reason": "broke")", "leader").find("did you mean 'broken'?"),
             std::string::npos);
-  EXPECT_NE(when("lock_granted", R"("client": 9)", "leader").find("expected 1 to 3, not '9'"),
+  EXPECT_NE(when("lock_granted", R"("client": 9)", "leader").find("from 1 to 3, not 9"),
             std::string::npos);
   EXPECT_EQ(when("hold_ended", R"("reason": "broken", "client": 3, "server": "2")", "event.client"), "none");
 }

@@ -9,6 +9,7 @@
 #include "core/base/check.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
+#include "sim/campaign/figure_totals.hpp"
 #include "sim/check/history/history_file.hpp"
 
 namespace raftsim {
@@ -84,7 +85,10 @@ std::string number(const Counts& counts, const std::string& name) {
 
 void add_figure_rows(const sim::Figures& real, const sim::Figures& simulated,
                      std::vector<std::vector<std::string>>& rows) {
+  sim::FigureTotals totals;
+  totals.add(0, simulated);
   for (const auto& figure : sim::kFigures) {
+    if (!totals.is_meaningful(figure)) continue;
     const auto text = [&](const sim::Figures& figures) {
       return figures.contains(figure.name) ? sim::figure_text(figure.name, figures.at(figure.name)) : "-";
     };

@@ -31,7 +31,7 @@ std::vector<std::string> with_exit_phrases(std::vector<std::string> phrases,
 
 std::optional<std::string> phrase_of(const sim::Figure& figure, const sim::FigureTotals& totals) {
   const auto total = totals.total_of(figure);
-  if (!total) return std::nullopt;
+  if (!total || !totals.is_meaningful(figure)) return std::nullopt;
   auto phrase = std::string(figure.label) + " " + sim::figure_text(figure.name, total->value);
   if (total->value == 0 || totals.seeds() == 1 || figure.kind == sim::FigureKind::percentile_time)
     return phrase;

@@ -50,28 +50,26 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
     const auto which =
         std::to_string(summary.failures) + " of " + count_of(summary.seeds, "seed") + " failed";
     why = wrong("failure", "violation", which,
-                which + "; the first five are listed as separate test cases\n" + missing);
+                which + "; up to five different violations have their own test cases\n" + missing);
   } else if (!missing.empty()) {
     why = wrong("error", "inconclusive", summary.inconclusive.front(), missing);
   }
   auto cases = test_case(scenario.name, scenario.file, "all seeds", seconds(results.load.cpu_ns), why);
-  for (const auto& failed : summary.failed) {
-    std::string lines;
-    for (const auto& line : failed.violation->lines) lines += line + "\n";
-    if (lines.empty()) lines = failed.violation->what + "\n";
-    lines += "to see it: " + replay_command(scenario, failed.seed) + "\n";
-    cases += test_case(scenario.name, scenario.file, "seed " + std::to_string(failed.seed), "0",
-                       wrong("failure", failed.violation->check,
-                             failed.violation->check + ": " + failed.violation->what, lines));
+  const auto causes = summary.first_causes();
+  for (const auto* cause : causes) {
+    const auto& violation = cause->violation;
+    cases += test_case(scenario.name, scenario.file, "seed " + std::to_string(cause->seeds.front()), "0",
+                       wrong("failure", violation.check, violation.check + ": " + violation.what,
+                             violation.what + "\n" + cause_details(scenario, *cause)));
   }
   const auto unchecked = results.unchecked_limits();
   for (const auto& limit : unchecked)
     cases += test_case(scenario.name, scenario.file, "expect." + limit, "0",
                        "      <skipped message=\"not checked with --no-expect\"/>\n");
-  const auto its_tests = 1 + summary.failed.size() + unchecked.size();
+  const auto its_tests = 1 + causes.size() + unchecked.size();
   const bool fails = !results.not_deterministic && summary.failures > 0;
   const std::size_t its_errors = !why.empty() && !fails ? 1 : 0;
-  const auto its_failures = summary.failed.size() + (fails ? 1 : 0);
+  const auto its_failures = causes.size() + (fails ? 1 : 0);
   tests += its_tests;
   failures += its_failures;
   errors += its_errors;
@@ -83,7 +81,6 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
          "\" time=\"" + seconds(results.load.cpu_ns) +
          "\">\n    <properties>\n      <property name=\"seeds\" value=\"" + std::to_string(summary.seeds) +
          "\"/>\n      <property name=\"failed_seeds\" value=\"" + std::to_string(summary.failures) +
-         "\"/>\n      <property name=\"states\" value=\"" + std::to_string(results.growth.states()) +
          "\"/>\n    </properties>\n" + cases + "    <system-out>" + cli::markup(cli::join(lines, "\n")) +
          "</system-out>\n  </testsuite>\n";
 }

@@ -45,17 +45,15 @@ std::string fenced(const std::string& text) {
 
 std::string failures_of(const sim::Results& results) {
   std::string text;
-  for (const auto& failed : results.summary.failed) {
-    std::string lines = failed.violation->check + ": " + failed.violation->what + "\n";
-    for (const auto& line : failed.violation->lines) {
-      if (line != failed.violation->what) lines += line + "\n";
-    }
-    text += "**" + plain(results.scenario.name) + ", seed " + std::to_string(failed.seed) + "**\n\n" +
-            fenced(lines + "\n" + replay_command(results.scenario, failed.seed) + "\n") + "\n";
+  for (const auto* cause : results.summary.first_causes()) {
+    const auto& violation = cause->violation;
+    text += "**" + plain(results.scenario.name) + ", seed " + std::to_string(cause->seeds.front()) +
+            "**\n\n" +
+            fenced(violation.check + ": " + violation.what + "\n" + cause_details(results.scenario, *cause)) +
+            "\n";
   }
-  const auto more = results.summary.failures - results.summary.failed.size();
-  if (more > 0)
-    text += "and " + count_of(more, "more failed seed") + " of " + plain(results.scenario.name) + "\n\n";
+  if (const auto others = other_failures_line(results.summary); !others.empty())
+    text += plain(results.scenario.name) + ": " + others + "\n\n";
   return text;
 }
 
@@ -116,8 +114,8 @@ std::string markdown(const std::vector<sim::Results>& all, bool coverage) {
       text += name + " is not deterministic: " + plain(*results.not_deterministic) + "\n";
     for (const auto& why : results.summary.inconclusive)
       text += name + " is inconclusive: " + plain(why) + "\n";
-    for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
-      text += name + ": fault never injected: " + plain(path + results.summary.explain_idle(path)) + "\n";
+    for (const auto& line : results.summary.idle_lines())
+      text += name + ": fault never injected: " + plain(line) + "\n";
   }
   text += "\n";
   for (const auto& results : all) text += failures_of(results);
@@ -148,15 +146,14 @@ std::string github_annotations(const std::vector<sim::Results>& all) {
   std::string text;
   for (const auto& results : all) {
     const auto& scenario = results.scenario;
-    for (const auto& failed : results.summary.failed) {
-      std::string lines = failed.violation->what + "\n";
-      for (const auto& line : failed.violation->lines) {
-        if (line != failed.violation->what) lines += line + "\n";
-      }
+    for (const auto* cause : results.summary.first_causes()) {
+      const auto& violation = cause->violation;
+      auto lines = violation.what + "\n" + cause_details(scenario, *cause);
+      lines.pop_back();
       text += annotation(
           scenario,
-          scenario.name + " seed " + std::to_string(failed.seed) + " violates " + failed.violation->check,
-          lines + replay_command(scenario, failed.seed));
+          scenario.name + " seed " + std::to_string(cause->seeds.front()) + " violates " + violation.check,
+          lines);
     }
     if (results.not_deterministic)
       text += annotation(scenario, scenario.name + " is not deterministic", *results.not_deterministic);

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "cli/common/join.hpp"
 #include "cli/raftsim/figures.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
@@ -23,11 +24,6 @@ std::uint64_t per_second(std::uint64_t count, std::uint64_t ns) {
   return ns == 0 ? 0 : static_cast<std::uint64_t>(static_cast<double>(count) * 1e9 / static_cast<double>(ns));
 }
 
-void print(const ordered_json& line) {
-  print_out("%s\n", line.dump(-1, ' ', is_terminal(stdout), ordered_json::error_handler_t::replace).c_str());
-  std::fflush(stdout);
-}
-
 std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& coverage) {
   std::string line;
   for (const auto& [counter, value] : coverage) {
@@ -37,6 +33,37 @@ std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& co
     if (of_interest) line += (line.empty() ? "" : ", ") + counter + " " + sim::short_number(value);
   }
   return line;
+}
+
+void print_verdict(const sim::Results& results, bool coverage) {
+  const auto& summary = results.summary;
+  const auto cpu_ns = results.load.cpu_ns;
+  const auto simulated_s = static_cast<std::uint64_t>(summary.simulated.count()) / 1'000'000'000;
+  const auto size =
+      coverage
+          ? sim::short_number(per_second(summary.events, cpu_ns)) + " events/s, " +
+                sim::short_number(per_second(simulated_s, cpu_ns)) + " simulated seconds per CPU-second"
+          : base::format_duration(std::chrono::round<std::chrono::seconds>(summary.simulated)) + " simulated";
+  print_out("%-13s %-22s %s; %s\n", name_of(results.verdict()), results.scenario.name.c_str(),
+            seeds_line(results).c_str(), size.c_str());
+}
+
+void print_indented(const std::string& line) {
+  if (!line.empty()) print_out("  %s\n", line.c_str());
+}
+
+void print_problems(const sim::Results& results) {
+  const auto& scenario = results.scenario;
+  if (results.not_deterministic)
+    complain(scenario.file + ": not deterministic: " + *results.not_deterministic);
+  for (const auto* cause : results.summary.first_causes()) {
+    print_violation(cause->seeds.front(), cause->violation);
+    print_indented(alike_line(*cause));
+    print_indented("to see it: " + replay_command(scenario, cause->seeds.front()));
+  }
+  print_indented(other_failures_line(results.summary));
+  for (const auto& line : remark_lines(results)) print_indented(line);
+  std::fflush(stdout);
 }
 
 }  // namespace
@@ -69,53 +96,41 @@ void Totals::add(const sim::Results& results) {
   load.wall_ns += results.load.wall_ns;
 }
 
-void print_text(const sim::Scenario& scenario, const sim::RunResult& failed) {
-  const auto& violation = *failed.violation;
-  print_out("  seed %" PRIu64 " violates %s: %s\n", failed.seed, violation.check.c_str(),
-            violation.what.c_str());
+void print_violation(std::uint64_t seed, const sim::Violation& violation) {
+  print_out("  seed %" PRIu64 " violates %s: %s\n", seed, violation.check.c_str(), violation.what.c_str());
   for (const auto& line : violation.lines) {
     if (line != violation.what) print_out("    %s\n", line.c_str());
   }
-  print_out("  to see it: %s\n", replay_command(scenario, failed.seed).c_str());
+}
+
+std::vector<std::string> remark_lines(const sim::Results& results) {
+  constexpr std::size_t kShown = 5;
+  const auto& summary = results.summary;
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < std::min(kShown, summary.inconclusive.size()); ++i)
+    lines.push_back("inconclusive: " + summary.inconclusive[i]);
+  const auto idle = summary.idle_lines();
+  for (std::size_t i = 0; i < std::min(kShown, idle.size()); ++i) lines.push_back("never applied: " + idle[i]);
+  if (idle.size() > kShown) lines.push_back("and " + std::to_string(idle.size() - kShown) + " more never applied");
+  if (!summary.too_rare.empty())
+    lines.push_back("did not occur, but too rare to require of so few seeds: " + cli::join(summary.too_rare, ", "));
+  for (const auto& line : sim::switches_not_applied(results.scenario)) lines.push_back("switch not applied: " + line);
+  return lines;
 }
 
 void print_text(const sim::Results& results, bool coverage) {
-  const auto& scenario = results.scenario;
-  const auto& summary = results.summary;
-  const auto cpu_ns = results.load.cpu_ns;
-  const auto simulated_s = static_cast<std::uint64_t>(summary.simulated.count()) / 1'000'000'000;
-  const auto size =
-      coverage
-          ? sim::short_number(per_second(summary.events, cpu_ns)) + " events/s, " +
-                sim::short_number(per_second(simulated_s, cpu_ns)) + " simulated seconds per CPU-second"
-          : base::format_duration(std::chrono::round<std::chrono::seconds>(summary.simulated)) + " simulated";
-  print_out("%-13s %-22s %s; %s\n", name_of(results.verdict()), scenario.name.c_str(),
-            seeds_line(results).c_str(), size.c_str());
-  auto lines = figure_lines(summary.figures);
+  print_verdict(results, coverage);
+  auto lines = figure_lines(results.summary.figures);
   if (coverage)
-    lines.insert(lines.end(), {coverage_line(scenario, summary.coverage), growth_line(results.growth)});
+    lines.insert(lines.end(),
+                 {coverage_line(results.scenario, results.summary.coverage), growth_line(results.growth)});
   for (const auto& line : lines) print_out("              %s\n", line.c_str());
-  if (results.not_deterministic)
-    complain(scenario.file + ": not deterministic: " + *results.not_deterministic);
-  for (const auto& failed : summary.failed) print_text(scenario, failed);
-  if (summary.failures > summary.failed.size()) {
-    print_out("  and %" PRIu64 " more\n", summary.failures - summary.failed.size());
-  }
-  for (std::size_t i = 0; i < std::min<std::size_t>(5, summary.inconclusive.size()); ++i) {
-    print_out("  inconclusive: %s\n", summary.inconclusive[i].c_str());
-  }
-  const auto idle = summary.idle.value_or(std::vector<std::string>());
-  for (std::size_t i = 0; i < std::min<std::size_t>(5, idle.size()); ++i)
-    print_out("  never applied: %s\n", (idle[i] + summary.explain_idle(idle[i])).c_str());
-  if (idle.size() > 5) print_out("  and %zu more never applied\n", idle.size() - 5);
-  if (!summary.too_rare.empty()) {
-    std::string names;
-    for (const auto& counter : summary.too_rare) names += (names.empty() ? "" : ", ") + counter;
-    print_out("  did not occur, but too rare to require of so few seeds: %s\n", names.c_str());
-  }
-  for (const auto& line : sim::switches_not_applied(scenario))
-    print_out("  switch not applied: %s\n", line.c_str());
-  std::fflush(stdout);
+  print_problems(results);
+}
+
+void print_findings(const sim::Results& results) {
+  print_verdict(results, /*coverage=*/false);
+  print_problems(results);
 }
 
 void print_text(const Totals& totals, bool coverage) {
@@ -127,6 +142,11 @@ void print_text(const Totals& totals, bool coverage) {
   print_out("%s seeds/min, %" PRIu64 ".%02" PRIu64 " simulated node-hours per CPU-second, %s events/s\n",
             sim::short_number(per_second(totals.seeds * 60, totals.load.wall_ns)).c_str(), hundredths / 100,
             hundredths % 100, sim::short_number(per_second(totals.events, totals.load.wall_ns)).c_str());
+}
+
+void print_json_line(const ordered_json& line) {
+  print_out("%s\n", line.dump(-1, ' ', is_terminal(stdout), ordered_json::error_handler_t::replace).c_str());
+  std::fflush(stdout);
 }
 
 void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, std::size_t new_states) {
@@ -150,7 +170,7 @@ void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, st
   line["new_states"] = new_states;
   line["clients"] = json_of_figures(outcome.figures);
   line["coverage"] = outcome.coverage;
-  print(line);
+  print_json_line(line);
 }
 
 void print_json(const sim::Results& results) {
@@ -181,7 +201,7 @@ void print_json(const sim::Results& results) {
     line["not_deterministic"] = *results.not_deterministic;
     complain(results.scenario.file + ": not deterministic: " + *results.not_deterministic);
   }
-  print(line);
+  print_json_line(line);
 }
 
 }  // namespace raftsim

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 
 #include "core/base/plural.hpp"
 #include "sim/campaign/results.hpp"
@@ -26,7 +27,12 @@ int code_of(sim::Verdict verdict);
 // `coverage` is from shows_coverage().
 void print_text(const sim::Results& results, bool coverage);
 void print_text(const Totals& totals, bool coverage);
-void print_text(const sim::Scenario& scenario, const sim::RunResult& failed);
+// Like print_text(), but without the measurements.
+void print_findings(const sim::Results& results);
+void print_violation(std::uint64_t seed, const sim::Violation& violation);
+// Returns the lines that follow the violations, such as why the verdict is inconclusive.
+std::vector<std::string> remark_lines(const sim::Results& results);
+void print_json_line(const nlohmann::ordered_json& line);
 // `new_states`: those that no seed before it had shown.
 void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, std::size_t new_states);
 void print_json(const sim::Results& results);

@@ -17,7 +17,7 @@ std::string html_page(const std::vector<sim::Results>& all, const std::vector<Fa
 std::string markdown(const std::vector<sim::Results>& all, bool coverage);
 std::string markdown(const std::vector<CommandError>& errors);
 // JUnit's XML: a suite for each scenario, with a case for all of its seeds together and one for each of the
-// first that failed.
+// first causes of failures.
 std::string junit(const std::vector<sim::Results>& all);
 
 struct JunitCase {
@@ -33,7 +33,7 @@ struct JunitCase {
 // Returns a document with one suite.
 std::string junit(const std::string& suite, const std::vector<JunitCase>& files);
 
-// Workflow commands of GitHub Actions, one a line: an error for each failed seed that is kept and for each
+// Workflow commands of GitHub Actions, one a line: an error for each of the first causes and for each
 // scenario that came to no verdict.
 std::string github_annotations(const std::vector<sim::Results>& all);
 std::string github_annotations(const std::vector<CommandError>& errors);

@@ -30,8 +30,8 @@ bool end(std::optional<OutputFile>& file) {
   return written.ok();
 }
 
-int tell(const sim::Scenario& scenario, const sim::RunResult& outcome) {
-  if (outcome.violation) return print_text(scenario, outcome), kViolation;
+int tell(const sim::RunResult& outcome) {
+  if (outcome.violation) return print_violation(outcome.seed, *outcome.violation), kViolation;
   if (outcome.inconclusive) return complain(*outcome.inconclusive), kInconclusive;
   for (const auto& check : outcome.unjudged) complain("nothing to check: " + check);
   return outcome.unjudged.empty() ? kPass : kInconclusive;
@@ -95,7 +95,7 @@ int replay(const ReplayAsked& asked) {
   }
   if (const auto different = sim::difference(scenario.value(), events, again))
     return complain("not deterministic: " + *different), kNotDeterministic;
-  const int code = tell(scenario.value(), outcome);
+  const int code = tell(outcome);
   const bool drawn = end(trace);
   return end(history) && drawn ? code : kUsage;
 }

@@ -53,8 +53,8 @@ std::string scenario_heading(const sim::Results& results) {
   std::string lines, idle;
   for (const auto& line : figure_lines(results.summary.figures))
     lines += (lines.empty() ? "" : "<br/>") + cli::markup(line);
-  for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
-    idle += (idle.empty() ? "; faults never injected: " : ", ") + path + results.summary.explain_idle(path);
+  for (const auto& line : results.summary.idle_lines())
+    idle += (idle.empty() ? "; faults never injected: " : ", ") + line;
   return "<h3 id=\"s-" + cli::markup(scenario.name) + "\">" + cli::markup(scenario.name) + "</h3>\n" +
          (scenario.about.empty() ? "" : "<p class=\"story\">" + cli::markup(scenario.about) + "</p>\n") +
          "<p><code>" + cli::markup(scenario.file) + "</code>: " + cli::markup(seeds_line(results) + idle) +

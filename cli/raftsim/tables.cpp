@@ -102,6 +102,29 @@ std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
   return replay + " --seed " + std::to_string(seed) + (scenario.swarm ? " --swarm" : "") + with;
 }
 
+std::string alike_line(const sim::Cause& cause) {
+  if (cause.failures == 1) return "";
+  std::vector<std::string> seeds;
+  for (std::size_t i = 1; i < cause.seeds.size(); ++i) seeds.push_back(std::to_string(cause.seeds[i]));
+  if (cause.failures > cause.seeds.size()) seeds.emplace_back("…");
+  return "the same in " + count_of(cause.failures - 1, "more seed") + ": " + cli::join(seeds, ", ");
+}
+
+std::string other_failures_line(const sim::Summary& summary) {
+  auto others = summary.failures;
+  for (const auto* cause : summary.first_causes()) others -= cause->failures;
+  return others == 0 ? "" : "other violations in " + count_of(others, "more seed");
+}
+
+std::string cause_details(const sim::Scenario& scenario, const sim::Cause& cause) {
+  std::string text;
+  for (const auto& line : cause.violation.lines) {
+    if (line != cause.violation.what) text += line + "\n";
+  }
+  if (const auto alike = alike_line(cause); !alike.empty()) text += alike + "\n";
+  return text + "to see it: " + replay_command(scenario, cause.seeds.front()) + "\n";
+}
+
 std::string seeds_line(const sim::Results& results) {
   const auto& summary = results.summary;
   // Scripts match on "seeds passed", so one seed gets the plural too.
@@ -128,14 +151,19 @@ std::string ended_line(const std::vector<sim::Results>& all) {
          " finished";
 }
 
-sim::Verdict worst(const std::vector<sim::Results>& all) {
+sim::Verdict worst_of(const std::set<sim::Verdict>& verdicts) {
   using sim::Verdict;
   for (const auto verdict :
        {Verdict::not_deterministic, Verdict::violation, Verdict::error, Verdict::inconclusive}) {
-    const auto is = [&](const sim::Results& results) { return results.verdict() == verdict; };
-    if (std::any_of(all.begin(), all.end(), is)) return verdict;
+    if (verdicts.contains(verdict)) return verdict;
   }
   return Verdict::pass;
+}
+
+sim::Verdict worst(const std::vector<sim::Results>& all) {
+  std::set<sim::Verdict> verdicts;
+  for (const auto& results : all) verdicts.insert(results.verdict());
+  return worst_of(verdicts);
 }
 
 }  // namespace raftsim

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,11 +36,18 @@ std::string tenths(std::uint64_t thousandths);
 std::string growth_line(const sim::Growth& growth);
 // The command that shows the failure of a seed.
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed);
+// Names the other seeds of a cause, or returns an empty text if there are none.
+std::string alike_line(const sim::Cause& cause);
+// Counts the failures that are not among Summary::first_causes(), or returns an empty text.
+std::string other_failures_line(const sim::Summary& summary);
+// Returns the lines that describe the first failure of a cause, after the violation's own sentence.
+std::string cause_details(const sim::Scenario& scenario, const sim::Cause& cause);
 // "40 of 40 seeds passed", or what is expected of a story that must fail.
 std::string seeds_line(const sim::Results& results);
 // "12 of 40 scenarios finished" where files end before their runs did; else nothing.
 std::string ended_line(const std::vector<sim::Results>& all);
 // The worst of them: not deterministic, violation, inconclusive, pass.
+sim::Verdict worst_of(const std::set<sim::Verdict>& verdicts);
 sim::Verdict worst(const std::vector<sim::Results>& all);
 
 }  // namespace raftsim

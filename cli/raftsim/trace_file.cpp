@@ -14,8 +14,8 @@ struct Drawn {
 
 Drawn choose(const std::vector<sim::Results>& all) {
   for (const auto& results : all) {
-    if (!results.summary.failed.empty())
-      return {&results.scenario, results.summary.failed.front().seed, ", which failed"};
+    if (const auto causes = results.summary.first_causes(); !causes.empty())
+      return {&results.scenario, causes.front()->seeds.front(), ", which failed"};
   }
   for (const auto& results : all) {
     if (results.summary.first_expected)

@@ -10,17 +10,6 @@ namespace {
 
 constexpr std::size_t kSeedsKept = 12;
 
-// Turns "client 12's acquire returned" into "client #'s acquire returned".
-std::string without_numbers(const std::string& text) {
-  std::string shape;
-  for (const char c : text) {
-    const bool digit = std::isdigit(static_cast<unsigned char>(c)) != 0;
-    if (!digit) shape += c;
-    if (digit && (shape.empty() || shape.back() != '#')) shape += '#';
-  }
-  return shape;
-}
-
 // Turns `lock/0: client 2's acquire shared returned "token 10 entry 2" at 5, which …` into
 // "acquire token 10 entry 2". Neither the name nor the arguments distinguish causes.
 std::string request_and_reply(const std::string& what) {
@@ -35,6 +24,16 @@ std::string request_and_reply(const std::string& what) {
 }
 
 }  // namespace
+
+std::string without_numbers(const std::string& text) {
+  std::string shape;
+  for (const char c : text) {
+    const bool digit = std::isdigit(static_cast<unsigned char>(c)) != 0;
+    if (!digit) shape += c;
+    if (digit && (shape.empty() || shape.back() != '#')) shape += '#';
+  }
+  return shape;
+}
 
 std::string cause_key(const Violation& violation) {
   auto what = violation.what;

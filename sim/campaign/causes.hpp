@@ -10,6 +10,9 @@
 
 namespace sim {
 
+// Turns "client 12's acquire returned" into "client #'s acquire returned".
+std::string without_numbers(const std::string& text);
+
 // Violations of one check have the same key if their texts differ only in numbers and names.
 std::string cause_key(const Violation& violation);
 

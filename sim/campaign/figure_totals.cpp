@@ -22,9 +22,21 @@ void FigureTotals::add(std::uint64_t seed, const Figures& figures) {
   }
 }
 
-std::uint64_t FigureTotals::percentile_of_waits(std::uint32_t percentile) const {
+std::uint64_t FigureTotals::wait_count() const {
   std::uint64_t count = 0;
   for (const auto& [millis, waits] : waits_) count += waits;
+  return count;
+}
+
+bool FigureTotals::is_meaningful(const Figure& figure) const {
+  constexpr std::uint64_t kWaitsPerSeed = 5, kWaitsAbove = 5;
+  const auto count = wait_count();
+  return figure.percentile == 0 ||
+         (count >= kWaitsPerSeed * seeds_ && count * (100 - figure.percentile) >= kWaitsAbove * 100);
+}
+
+std::uint64_t FigureTotals::percentile_of_waits(std::uint32_t percentile) const {
+  const auto count = wait_count();
   std::uint64_t below = 0;
   for (const auto& [millis, waits] : waits_) {
     below += waits;

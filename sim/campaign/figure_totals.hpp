@@ -23,6 +23,8 @@ class FigureTotals {
   };
   // Returns nullopt if no seed has a value.
   std::optional<Total> total_of(const Figure& figure) const;
+  // Returns false for a median or a percentile without five waits per seed, and five in all above it.
+  bool is_meaningful(const Figure& figure) const;
 
   struct Ends {
     std::uint64_t count = 0;
@@ -33,6 +35,7 @@ class FigureTotals {
   const Exits& exits() const { return exits_; }
 
  private:
+  std::uint64_t wait_count() const;
   std::uint64_t percentile_of_waits(std::uint32_t percentile) const;
 
   struct Seeds {

@@ -28,6 +28,22 @@ void count_attempts(Summary& summary, const RunResult& outcome) {
   for (auto& [step, attempts] : *summary.never_applied) attempts += now.at(step);
 }
 
+void add_reason(Summary& summary, std::uint64_t seed, const std::string& text) {
+  auto& reason = summary.shared_reasons[without_numbers(text)];
+  std::erase(summary.inconclusive, reason.line());
+  if (reason.seeds == 0 || seed < reason.first_seed) reason = {seed, reason.seeds, text};
+  ++reason.seeds;
+  summary.inconclusive.push_back(reason.line());
+}
+
+// Returns ": " and the most frequent reason why the step had no effect, or an empty text.
+std::string explain_idle(const Summary& summary, const std::string& step) {
+  const auto reasons = summary.obstacles.find(step);
+  if (reasons == summary.obstacles.end()) return {};
+  const auto seeds_of = [](const auto& reason) { return reason.second; };
+  return ": " + std::ranges::max_element(reasons->second, {}, seeds_of)->first;
+}
+
 // A step may depend on a rare event, or on another step that a swarm leaves out. It is therefore required
 // only of the scenario's own number of seeds, or of enough seeds to rule out bad luck. Command lines ask a
 // question, which no seed without the step has answered.
@@ -40,8 +56,9 @@ void require_steps(Summary& summary, const Scenario& scenario) {
   for (const auto& [step, attempts] : *summary.never_applied) {
     const bool had_its_chance =
         attempts >= enough || (is_whole && !summary.samples_steps) || (is_whole && attempts >= kEnoughSeeds);
-    if (had_its_chance && !step.starts_with("schedule."))
-      summary.inconclusive.push_back(step + " had no effect in any seed" + summary.explain_idle(step));
+    if (!had_its_chance || step.starts_with("schedule.")) continue;
+    summary.inconclusive.push_back(step + " had no effect in any seed" + explain_idle(summary, step));
+    summary.missed_steps.insert(step);
   }
 }
 
@@ -56,11 +73,25 @@ std::uint64_t square_root(std::uint64_t number) {
 
 }  // namespace
 
-std::string Summary::explain_idle(const std::string& step) const {
-  const auto reasons = obstacles.find(step);
-  if (reasons == obstacles.end()) return {};
-  const auto seeds_of = [](const auto& reason) { return reason.second; };
-  return ": " + std::ranges::max_element(reasons->second, {}, seeds_of)->first;
+std::string SharedReason::line() const {
+  const auto more = seeds > 1 ? " and " + std::to_string(seeds - 1) + " more" : "";
+  return "seed " + std::to_string(first_seed) + more + ": " + text;
+}
+
+std::vector<const Cause*> Summary::first_causes() const {
+  std::vector<const Cause*> first;
+  for (const auto& [key, cause] : causes) first.push_back(&cause);
+  std::ranges::sort(first, {}, [](const Cause* cause) { return cause->seeds.front(); });
+  first.resize(std::min(first.size(), kKept));
+  return first;
+}
+
+std::vector<std::string> Summary::idle_lines() const {
+  std::vector<std::string> lines;
+  for (const auto& step : idle.value_or(std::vector<std::string>())) {
+    if (!missed_steps.contains(step)) lines.push_back(step + explain_idle(*this, step));
+  }
+  return lines;
 }
 
 // Fewer seeds get their share of the total, minus two standard deviations of a Poisson count with that mean.
@@ -83,8 +114,7 @@ void Summary::add(const Scenario& scenario, const RunResult& outcome) {
     count_attempts(*this, outcome);
     intersect(unjudged, outcome.unjudged);
   }
-  const auto seed = std::to_string(outcome.seed);
-  if (outcome.inconclusive) inconclusive.push_back("seed " + seed + ": " + *outcome.inconclusive);
+  if (outcome.inconclusive) add_reason(*this, outcome.seed, *outcome.inconclusive);
   if (outcome.inconclusive && !outcome.violation) ++undecided;
   if (outcome.is_error) return (void)++errors;
   if (!outcome.violation) {
@@ -92,8 +122,8 @@ void Summary::add(const Scenario& scenario, const RunResult& outcome) {
       const auto at = outcome.coverage.find(counter);
       const auto seen = at == outcome.coverage.end() ? 0 : at->second;
       if (seen < least)
-        inconclusive.push_back("seed " + seed + ": " + counter + " " + std::to_string(seen) + " of " +
-                               std::to_string(least));
+        add_reason(*this, outcome.seed,
+                   counter + " " + std::to_string(seen) + " of " + std::to_string(least));
     }
     return;
   }
@@ -104,10 +134,6 @@ void Summary::add(const Scenario& scenario, const RunResult& outcome) {
   }
   ++failures;
   causes[cause_key(*outcome.violation)].add(outcome.seed, *outcome.violation);
-  failed.push_back(outcome);
-  std::sort(failed.begin(), failed.end(),
-            [](const RunResult& a, const RunResult& b) { return a.seed < b.seed; });
-  if (failed.size() > kKept) failed.pop_back();
 }
 
 void Summary::close(const Scenario& scenario) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,14 @@
 
 namespace sim {
 
+// The seeds that are inconclusive for reasons that differ only in numbers.
+struct SharedReason {
+  std::uint64_t first_seed = 0, seeds = 0;
+  std::string text;  // of the first seed
+
+  std::string line() const;
+};
+
 struct Summary {
   std::uint64_t seeds = 0;
   std::uint64_t events = 0;
@@ -20,7 +29,6 @@ struct Summary {
   Time simulated{0};
   Coverage coverage;
   FigureTotals figures;
-  std::vector<RunResult> failed;  // by seed; the first few
   std::uint64_t failures = 0;
   Causes causes;                  // of all that failed
   std::uint64_t as_expected = 0;  // failed by the check that was expected to fail
@@ -28,6 +36,8 @@ struct Summary {
   std::uint64_t undecided = 0;            // seeds of which nothing can be said
   std::uint64_t errors = 0;               // runs that were killed from outside
   std::vector<std::string> inconclusive;  // what is missing for a pass
+  std::map<std::string, SharedReason> shared_reasons;  // Each has one line in `inconclusive`.
+  std::set<std::string> missed_steps;  // the steps that `inconclusive` names for having no effect
   // Of the timeline and the schedule: what struck in none of the seeds that passed. Nothing: none passed, or
   // each seed plays a part only.
   std::optional<std::vector<std::string>> idle;
@@ -44,8 +54,10 @@ struct Summary {
   void add(const Scenario& scenario, const RunResult& outcome);
   // After the last one: was everything met that must have been?
   void close(const Scenario& scenario);
-  // Returns ": " and the most frequent reason why the step had no effect, or an empty text.
-  std::string explain_idle(const std::string& step) const;
+  // Returns the causes of the first few failures, in the order of their first seeds.
+  std::vector<const Cause*> first_causes() const;
+  // Returns each step of `idle` with its reason, unless `inconclusive` names it.
+  std::vector<std::string> idle_lines() const;
   // Returns what these seeds must reach of a total that `require` states for the scenario's own seeds.
   std::uint64_t scaled(const Scenario& scenario, std::uint64_t total) const;
 };

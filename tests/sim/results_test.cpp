@@ -75,8 +75,8 @@ TEST(Results, OfShardsAreThoseOfTheWhole) {
   expect_same(whole, read({file_of({2, 4}), file_of({1, 3, 5})}).front());
   expect_same(whole, read({file_of({1, 2, 3}), file_of({2, 3, 4}), file_of({4, 5})}).front());
   EXPECT_EQ(whole.verdict(), Verdict::violation);
-  ASSERT_EQ(whole.summary.failed.size(), 1u);
-  EXPECT_EQ(whole.summary.failed.front().violation->lines.front(), "a \"line\"");
+  ASSERT_EQ(whole.summary.first_causes().size(), 1u);
+  EXPECT_EQ(whole.summary.first_causes().front()->violation.lines.front(), "a \"line\"");
   EXPECT_EQ(whole.growth.states(), 8u);
 }
 

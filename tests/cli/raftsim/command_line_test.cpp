@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
+#include <regex>
 #include <sstream>
 #include <string>
 #include <sys/wait.h>
@@ -12,6 +13,8 @@
 namespace raftsim::command_line {
 namespace {
 
+using testing::AllOf;
+using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
@@ -27,12 +30,26 @@ constexpr const char* kFailing = R"({"raftsim": 1, "name": "down", "seeds": [1],
  "timeline": [{"at": "1s", "do": "crash", "select": "server:1"}, {"at": "2s", "do": "heal"}],
  "checks": [{"availability_min": 0.99}], "limits": {"sim": "20s"}})";
 
+// A lease of 2s is too short for this partition, and one of 20s is long enough.
+constexpr const char* kCutOff = R"({"raftsim": 1, "name": "cut", "seeds": [1, 2, 3],
+ "cluster": {"servers": 1, "clients": 2},
+ "workload": [{"command": "lockctl run -t $ttl deploy -- sleep 9", "ttl": "2s"}],
+ "timeline": [{"at": "4s", "do": "partition", "shape": "isolate", "select": "holder:deploy", "for": "4s"},
+   {"at": "9s", "do": "heal"}], "expect": {"commands_killed": 0}})";
+
+std::size_t occurrences(const std::string& text, const std::string& part) {
+  std::size_t count = 0;
+  for (auto at = text.find(part); at != text.npos; at = text.find(part, at + 1)) ++count;
+  return count;
+}
+
 class CommandLine : public testing::Test {
  protected:
   void SetUp() override {
     std::filesystem::create_directories(directory_);
     write("passing.json", kPassing);
     write("failing.json", kFailing);
+    write("cut.json", kCutOff);
   }
   void TearDown() override { std::filesystem::remove_all(directory_); }
 
@@ -211,6 +228,33 @@ TEST_F(CommandLine, ARunThatALimitKillsIsAnError) {
 
 TEST_F(CommandLine, AComparisonBeginsWithItsTable) {
   EXPECT_THAT(shell("raftsim run passing.json --vary cluster.servers=1,3"), StartsWith("cluster.servers "));
+}
+
+TEST_F(CommandLine, AViolationOfSeveralSeedsIsStatedOnceInEveryOutput) {
+  const auto text = shell("raftsim run cut.json --junit j --markdown m", 1);
+  for (const auto& output :
+       {text, shell("cat j"), shell("cat m"), shell("raftsim run cut.json --github | grep ^::")}) {
+    EXPECT_EQ(occurrences(output, "raftsim replay "), 1u) << output;
+    EXPECT_THAT(output, HasSubstr("the same in 2 more seeds: 2, 3"));
+  }
+}
+
+TEST_F(CommandLine, AReasonForNoVerdictIsStatedOnce) {
+  const auto idle = shell(
+      "sed s/holder:deploy/holder:other/ cut.json >idle.json; raftsim run idle.json --markdown m; cat m");
+  EXPECT_EQ(occurrences(idle, "its selector matched no machine"), 2u) << idle;
+  EXPECT_THAT(shell("raftsim run cut.json --vary limits.events=100", 2),
+              AllOf(HasSubstr("inconclusive: seed 1 and 2 more: "), Not(HasSubstr("seed 2"))));
+}
+
+TEST_F(CommandLine, OnlyManyWaitsHavePercentiles) {
+  EXPECT_THAT(shell("raftsim run cut.json", 1),
+              AllOf(HasSubstr("longest wait"), Not(ContainsRegex("median|p90|p99"))));
+  write("crowd.json", R"({"raftsim": 1, "name": "crowd", "cluster": {"servers": 1, "clients": 10},
+    "workload": [{"command": "lockctl run a -- true"}]})");
+  EXPECT_THAT(shell("raftsim run crowd.json --seeds 1..4"),
+              AllOf(HasSubstr("median"), Not(HasSubstr("p90"))));
+  EXPECT_THAT(shell("raftsim run crowd.json --seeds 1..5"), AllOf(HasSubstr("p90"), Not(HasSubstr("p99"))));
 }
 
 TEST_F(CommandLine, AnInvalidScenarioIsReportedInJunit) {

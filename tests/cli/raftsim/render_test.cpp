@@ -71,7 +71,6 @@ TEST(Junit, HasACaseForAllSeedsAndOneForEachThatFailed) {
     <properties>
       <property name="seeds" value="2"/>
       <property name="failed_seeds" value="0"/>
-      <property name="states" value="3"/>
     </properties>
     <testcase classname="raftsim.calm" name="all seeds" file="scenarios/calm.json" time="2.500"/>
     <system-out>pass: 2 of 2 seeds passed</system-out>
@@ -81,7 +80,7 @@ TEST(Junit, HasACaseForAllSeedsAndOneForEachThatFailed) {
   EXPECT_THAT(junit(all()), HasSubstr("name=\"seed 2\""));
   EXPECT_THAT(junit(all()), HasSubstr("<failure type=\"violation\" message=\"1 of 2 seeds failed\">"));
   auto undecided = all();
-  undecided.back().summary.failed.clear();
+  undecided.back().summary.causes.clear();
   undecided.back().summary.failures = 0;
   EXPECT_THAT(junit(undecided),
               HasSubstr("<error type=\"inconclusive\" message=\"wipes occurred 0 times, required 1\">"));
@@ -92,7 +91,7 @@ TEST(Github, EscapesWhatPartsPropertiesAndLines) {
   EXPECT_THAT(
       text,
       HasSubstr("::error file=scenarios/50%25%2Ca%3Ab.json,title=a|b <c> seed 2 violates linearizable::"));
-  EXPECT_THAT(text, HasSubstr("%0Araftsim replay scenarios/50%25,a:b.json --seed 2\n"));
+  EXPECT_THAT(text, HasSubstr("%0Ato see it: raftsim replay scenarios/50%25,a:b.json --seed 2\n"));
   EXPECT_THAT(text, HasSubstr("title=a|b <c> is inconclusive::wipes occurred 0 times, required 1\n"));
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 2);
 }

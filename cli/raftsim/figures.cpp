@@ -100,28 +100,38 @@ ordered_json json_of_totals(const sim::FigureTotals& totals) {
   return object;
 }
 
-std::string varied_table(const std::string& path, const std::vector<sim::Results>& all) {
-  std::vector<std::string> header{path, "verdict"};
+ordered_json json_of_settings(const sim::VariedSettings& settings) {
+  auto object = ordered_json::object();
+  for (const auto& [path, value] : settings) object[path] = value;
+  return object;
+}
+
+std::string varied_table(const std::vector<const sim::Results*>& variants) {
+  std::vector<std::string> header;
+  for (const auto& setting : sim::settings_in(variants.front()->scenario.varied))
+    header.push_back(setting.path);
+  header.emplace_back("verdict");
   const bool has_scripts =
-      std::ranges::any_of(all, [](const auto& one) { return one.scenario.has_scripts(); });
+      std::ranges::any_of(variants, [](const auto* one) { return one->scenario.has_scripts(); });
   std::vector<sim::Figure> figures(sim::kFigures.begin(), sim::kFigures.end());
   std::erase_if(figures, [&](const sim::Figure& figure) {
-    return std::ranges::none_of(
-        all, [&](const auto& one) { return one.summary.figures.total_of(figure).has_value(); });
+    return std::ranges::none_of(variants, [&](const auto* one) {
+      return one->summary.figures.total_of(figure) && one->summary.figures.is_meaningful(figure);
+    });
   });
   for (const auto& figure : figures) header.emplace_back(figure.label);
   if (has_scripts) header.emplace_back("exit codes");
   std::vector<std::vector<std::string>> rows;
-  for (const auto& results : all) {
-    const auto& varied = results.scenario.varied;
+  for (const auto* results : variants) {
     auto& row = rows.emplace_back();
-    row = {varied.substr(varied.find('=') + 1), name_of(results.verdict())};
+    for (const auto& setting : sim::settings_in(results->scenario.varied)) row.push_back(setting.value);
+    row.emplace_back(name_of(results->verdict()));
     for (const auto& figure : figures) {
-      const auto total = results.summary.figures.total_of(figure);
+      const auto total = results->summary.figures.total_of(figure);
       row.push_back(total ? sim::figure_text(figure.name, total->value) : "-");
     }
     std::map<std::string, sim::FigureTotals::Ends> exits;
-    for (const auto& [line, ends] : results.summary.figures.exits()) {
+    for (const auto& [line, ends] : results->summary.figures.exits()) {
       for (const auto& [end, its] : ends) exits[end].count += its.count;
     }
     if (has_scripts) row.push_back(exits_text(exits, false));

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/campaign/results.hpp"
+#include "sim/scenario/varied_settings.hpp"
 
 namespace raftsim {
 
@@ -17,7 +18,8 @@ std::vector<std::string> figure_lines(const sim::FigureTotals& totals);
 std::string exits_text(const std::map<std::string, sim::FigureTotals::Ends>& ends, bool names_seed);
 nlohmann::ordered_json json_of_figures(const sim::Figures& figures);
 nlohmann::ordered_json json_of_totals(const sim::FigureTotals& totals);
-// Returns a table with one row for each value of the varied setting `path`.
-std::string varied_table(const std::string& path, const std::vector<sim::Results>& all);
+nlohmann::ordered_json json_of_settings(const sim::VariedSettings& settings);
+// Returns a table with one row for each variant of a scenario. Requires at least one.
+std::string varied_table(const std::vector<const sim::Results*>& variants);
 
 }  // namespace raftsim

@@ -157,6 +157,12 @@ CLI::Option* add_switches(CLI::App& verb, sim::Switches& with) {
       ->check(CLI::Validator(check, ""));
 }
 
+void add_settings(CLI::App& verb, std::vector<std::string>& vary) {
+  verb.add_option("--vary", vary, "Change a setting, for a seed from `run --vary`; can be repeated")
+      ->type_name("PATH=VALUE")
+      ->allow_extra_args(false);
+}
+
 constexpr const char* kSwarmSeed = "Use swarm mode, for a seed from `run --budget` or `run --swarm`";
 
 constexpr const char* kShrinkFooter = R"(
@@ -183,6 +189,7 @@ void add_shrink(CLI::App& app, ShrinkAsked& asked, int& code) {
   add_seed(*verb, asked.seed, "Failing seed; omit it if the scenario has a schedule");
   verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
   add_switches(*verb, asked.with);
+  add_settings(*verb, asked.vary);
   verb->add_option("-o,--out", asked.out, "Write the reduced scenario to this file")
       ->type_name("FILE")
       ->required();
@@ -241,6 +248,10 @@ are skipped. --with skips them too, and lists the switches that cannot apply.
 
 With fewer seeds than it is meant for, `require` is lowered in proportion.
 
+A range in --vary has integers or durations. Its search exits with 0 if it finds one boundary or all
+values pass, with 1 if all fail, and with 2 if a value is inconclusive or the verdicts change in
+both directions. It cannot be combined with --report, --junit, --markdown, --github or --real.
+
 With --real, a program may follow `--`. It finds the cluster in LOCKD_ENDPOINTS, LOCKD_HTTP_URL and
 LOCKD_REDIS_URL, and the run fails if the program does. Each copy has its client number in
 RAFTSIM_CLIENT, and all have one new directory in RAFTSIM_SHARED.
@@ -257,6 +268,9 @@ Examples:
 
   # Compare three leases
   raftsim run scenario.json --vary 'workload[0].ttl=15s,30s,60s'
+
+  # Find the shortest lease that passes
+  raftsim run scenario.json --vary 'workload[0].ttl=5s..2m'
 
   # Play the faults against a real cluster while your own test uses it
   raftsim run --real scenario.json -- ./my-test.sh
@@ -286,7 +300,7 @@ Environment:
   GITHUB_STEP_SUMMARY  With --github, the file to which the Markdown summary is appended
 
 JSON output:
-  One object per line for each seed, and one at the end of each scenario.
+  One object per line for each seed, and one at the end of each scenario, grid and search.
 )";
 
 constexpr const char* kScenarioFiles = "Scenario files, or directories with them";
@@ -294,7 +308,7 @@ constexpr const char* kReportDirectory = "Write results.jsonl, index.html and su
 
 void add_outlets(CLI::App& verb, Outlets& outlets) {
   verb.add_flag("-v,--verbose", outlets.verbose,
-                "Also show states, counters, speed and fault tables, as swarm mode does");
+                "Also show each variant of --vary in full, and the coverage and speed of the simulator");
   verb.add_option("--junit", outlets.junit, "Write JUnit XML to this file")->type_name("FILE");
   verb.add_option("--markdown", outlets.markdown, "Write a Markdown summary to this file")->type_name("FILE");
   verb.add_flag("--github", outlets.github,
@@ -335,16 +349,17 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                  "Do not run the first seed a second time to check that it is deterministic");
   auto* shard =
       verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
-  auto* vary =
-      verb->add_option("--vary", asked.vary,
-                       "Run the scenario once for each value of a setting, and print one table. Cannot be "
-                       "combined with --budget, --shard, --report or --real")
-          ->type_name("PATH=A,B,C")
-          ->excludes(budget)
-          ->excludes(shard);
+  verb->add_option("--vary", asked.vary,
+                   "Run the scenario with each value of a setting, or search PATH=LOW..HIGH for the boundary "
+                   "between pass and violation. Give it twice for a grid. Cannot be combined with --budget or "
+                   "--shard")
+      ->type_name("PATH=A,B,C")
+      ->allow_extra_args(false)
+      ->excludes(budget)
+      ->excludes(shard);
 
   verb->option_defaults()->group("Output options");
-  verb->add_option("--report", asked.outlets.report, kReportDirectory)->type_name("DIR")->excludes(vary);
+  verb->add_option("--report", asked.outlets.report, kReportDirectory)->type_name("DIR");
   add_outlets(*verb, asked.outlets);
   verb->add_option("--trace", asked.trace,
                    "Write a trace for ui.perfetto.dev of the first failing seed, or else of the first seed")
@@ -362,7 +377,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                               "--budget, --swarm, --shard, --report, --junit, --markdown, --github or "
                               "a --with other than chaos");
   for (auto* other :
-       {jobs, budget, swarm, shard, vary, verb->get_option("--report"), verb->get_option("--junit"),
+       {jobs, budget, swarm, shard, verb->get_option("--report"), verb->get_option("--junit"),
         verb->get_option("--markdown"), verb->get_option("--github")})
     real->excludes(other);
   verb->add_option("--copies", asked.copies, "Run the program on this many client machines (default: 1)")
@@ -439,8 +454,7 @@ void add_replay(CLI::App& app, ReplayAsked& asked, int& code) {
   add_seed(*verb, asked.seed, "Seed to replay; omit it if the scenario has a schedule");
   verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
   add_switches(*verb, asked.with);
-  verb->add_option("--vary", asked.vary, "Change one setting, for a seed from `run --vary`")
-      ->type_name("PATH=VALUE");
+  add_settings(*verb, asked.vary);
   verb->add_option("--until", asked.until, "Stop at this simulated time, such as 12.5s; implies --state")
       ->type_name("DURATION");
   verb->add_flag("--state", asked.state,

@@ -24,6 +24,10 @@ std::uint64_t per_second(std::uint64_t count, std::uint64_t ns) {
   return ns == 0 ? 0 : static_cast<std::uint64_t>(static_cast<double>(count) * 1e9 / static_cast<double>(ns));
 }
 
+void add_settings(const sim::Scenario& scenario, ordered_json& line) {
+  if (!scenario.varied.empty()) line["vary"] = json_of_settings(sim::settings_in(scenario.varied));
+}
+
 std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& coverage) {
   std::string line;
   for (const auto& [counter, value] : coverage) {
@@ -110,11 +114,15 @@ std::vector<std::string> remark_lines(const sim::Results& results) {
   for (std::size_t i = 0; i < std::min(kShown, summary.inconclusive.size()); ++i)
     lines.push_back("inconclusive: " + summary.inconclusive[i]);
   const auto idle = summary.idle_lines();
-  for (std::size_t i = 0; i < std::min(kShown, idle.size()); ++i) lines.push_back("never applied: " + idle[i]);
-  if (idle.size() > kShown) lines.push_back("and " + std::to_string(idle.size() - kShown) + " more never applied");
+  for (std::size_t i = 0; i < std::min(kShown, idle.size()); ++i)
+    lines.push_back("never applied: " + idle[i]);
+  if (idle.size() > kShown)
+    lines.push_back("and " + std::to_string(idle.size() - kShown) + " more never applied");
   if (!summary.too_rare.empty())
-    lines.push_back("did not occur, but too rare to require of so few seeds: " + cli::join(summary.too_rare, ", "));
-  for (const auto& line : sim::switches_not_applied(results.scenario)) lines.push_back("switch not applied: " + line);
+    lines.push_back("did not occur, but too rare to require of so few seeds: " +
+                    cli::join(summary.too_rare, ", "));
+  for (const auto& line : sim::switches_not_applied(results.scenario))
+    lines.push_back("switch not applied: " + line);
   return lines;
 }
 
@@ -160,6 +168,7 @@ void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, st
                                 : outcome.is_error     ? "error"
                                 : outcome.inconclusive ? "inconclusive"
                                                        : "pass"}};
+  add_settings(scenario, line);
   if (outcome.violation) {
     line["check"] = outcome.violation->check;
     line["what"] = outcome.violation->what;
@@ -191,6 +200,7 @@ void print_json(const sim::Results& results) {
                     {"never_struck", summary.idle.value_or(std::vector<std::string>())},
                     {"clients", json_of_totals(summary.figures)},
                     {"coverage", summary.coverage}};
+  add_settings(results.scenario, line);
   if (!results.scenario.warnings.empty()) line["warnings"] = results.scenario.warnings;
   if (const auto limits = results.unchecked_limits(); !limits.empty()) line["unchecked_limits"] = limits;
   if (!results.scenario.checks.skipped.empty()) line["skipped"] = results.scenario.checks.skipped;

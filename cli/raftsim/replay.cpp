@@ -5,6 +5,7 @@
 
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
+#include "cli/raftsim/scenario_files.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/rerun.hpp"
@@ -40,7 +41,7 @@ int tell(const sim::RunResult& outcome) {
 }  // namespace
 
 int replay(const ReplayAsked& asked) {
-  auto scenario = sim::read_scenario(asked.file, asked.vary);
+  auto scenario = read_variant(asked.file, asked.vary);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (!scenario->schedule && !asked.seed)
     return complain(asked.file + " has no schedule; choose a seed with --seed"), kUsage;

@@ -1,8 +1,11 @@
 #include <algorithm>
 #include <cstdio>
 #include <optional>
+#include <set>
+#include <span>
 
-#include "cli/raftsim/figures.hpp"
+#include "cli/common/shell_word.hpp"
+#include "cli/raftsim/comparison.hpp"
 #include "cli/raftsim/gather.hpp"
 #include "cli/raftsim/hunt.hpp"
 #include "cli/raftsim/interruption.hpp"
@@ -29,23 +32,14 @@ struct Plan {
   std::optional<base::Duration> budget;
   Shard shard;
   bool sharded = false;
+  Variation variation;
+  std::set<std::string> warned;
 };
 
-// Returns the PATH=VALUE of each variant. Without --vary there is one, which is empty.
-std::vector<std::string> settings_of(const std::string& vary) {
-  std::vector<std::string> settings;
-  const auto path = vary.substr(0, vary.find('=') + 1);
-  for (auto begin = path.size(); begin <= vary.size();) {
-    const auto end = std::min(vary.find(',', begin), vary.size());
-    settings.push_back(path + vary.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return settings;
-}
-
-// Answers the exit code where something is wrong with what was asked.
-std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
-  auto files = read_scenario_files(asked.files, settings_of(asked.vary));
+// Adds these variants to the plan. Returns the exit code if the request is invalid.
+std::optional<int> read_scenarios(const RunAsked& asked, const std::vector<sim::VariedSettings>& variants,
+                                  Plan& plan) {
+  auto files = read_scenario_files(asked.files, variants, plan.warned);
   if (!asked.vary.empty() && (asked.files.size() > 1 || files.front().path != files.back().path))
     return complain("--vary takes one scenario file"), kUsage;
   for (const auto& [file, scenario] : files) {
@@ -100,6 +94,26 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
   return std::nullopt;
 }
 
+// Returns an option that a search cannot serve, or null.
+const char* option_without_search(const RunAsked& asked) {
+  const auto& outlets = asked.outlets;
+  if (asked.real) return "--real";
+  if (!outlets.report.empty()) return "--report";
+  if (!outlets.junit.empty()) return "--junit";
+  if (!outlets.markdown.empty()) return "--markdown";
+  return outlets.github ? "--github" : nullptr;
+}
+
+base::Result<Variation> variation_of(const RunAsked& asked) {
+  auto variation = parse_variation(asked.vary);
+  const auto* option = option_without_search(asked);
+  if (!variation.ok() || variation->searched() == nullptr || option == nullptr) return variation;
+  return base::Error{std::string(option) +
+                     " cannot be combined with a range in --vary; search without it, "
+                     "and then list the values to check, as in --vary " +
+                     cli::shell_word(variation->searched()->path + "=A,B")};
+}
+
 std::optional<int> make_plan(const RunAsked& asked, Plan& plan) {
   if (!asked.budget.empty()) {
     const auto budget = base::parse_duration(asked.budget);
@@ -113,7 +127,11 @@ std::optional<int> make_plan(const RunAsked& asked, Plan& plan) {
     plan.shard = *shard;
     plan.sharded = shard->of > 1;
   }
-  return read_scenarios(asked, plan);
+  auto variation = variation_of(asked);
+  if (!variation.ok())
+    return complain(variation.error()), publish_errors(asked.outlets, {{"", variation.error()}}), kUsage;
+  plan.variation = std::move(variation).value();
+  return read_scenarios(asked, plan.variation.first_variants(), plan);
 }
 
 // A scenario of which seeds are left that should have run.
@@ -123,11 +141,13 @@ void note_interruption(sim::Results& results, std::size_t seeds) {
                                          count_of(seeds, "seed") + " finished");
 }
 
-void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
-  for (const auto& results : plan.all) {
+// Runs the scenarios of the plan from the index `first` on.
+void run_from(std::size_t first, Gathering how, const RunAsked& asked, Plan& plan) {
+  const auto waiting = std::span(plan.all).subspan(first);
+  for (const auto& results : waiting) {
     if (how.file) how.file->scenario(results.scenario);
   }
-  for (auto& results : plan.all) {
+  for (auto& results : waiting) {
     const auto& name = results.scenario.name;
     const auto seeds = of_shard(results.scenario.seeds, plan.shard);
     if (!seeds.empty() && !interrupted()) {
@@ -157,9 +177,21 @@ void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
   }
 }
 
-void print_variants(const RunAsked& asked, const std::vector<sim::Results>& all) {
-  print_out("%s\n", varied_table(asked.vary.substr(0, asked.vary.find('=')), all).c_str());
-  for (const auto& results : all) print_text(results, shows_coverage(all, asked.outlets.verbose));
+// A search adds variants as it proceeds. Returns the exit code if one of them is invalid.
+std::optional<int> run_all(const Gathering& how, const RunAsked& asked, Plan& plan) {
+  for (std::size_t done = 0; done < plan.all.size();) {
+    run_from(done, how, asked, plan);
+    done = plan.all.size();
+    const auto next = plan.variation.next_variants(plan.all);
+    if (next.empty() || interrupted()) break;
+    if (const auto wrong = read_scenarios(asked, next, plan)) return wrong;
+  }
+  if (asked.json) {
+    print_comparison_json(plan.variation, plan.all);
+  } else if (!asked.vary.empty()) {
+    print_comparison(plan.variation, plan.all, shows_coverage(plan.all, asked.outlets.verbose));
+  }
+  return std::nullopt;
 }
 
 // The scenarios that had the most.
@@ -249,8 +281,8 @@ int run(const RunAsked& asked) {
   const Gathering how{file ? &*file : nullptr, asked.json, asked.jobs, {}, &interrupted};
   if (plan.budget) {
     run_for(how, asked, plan);
-  } else {
-    run_all(how, asked, plan);
+  } else if (const auto wrong = run_all(how, asked, plan)) {
+    return *wrong;
   }
   add_invalid_files(how, asked, plan);
   if (out) {
@@ -258,7 +290,6 @@ int run(const RunAsked& asked) {
   }
   Totals totals;
   for (const auto& results : plan.all) totals.add(results);
-  if (!asked.json && !asked.vary.empty()) print_variants(asked, plan.all);
   if (!asked.json) print_text(totals, shows_coverage(plan.all, asked.outlets.verbose));
   if (!asked.json && plan.budget) tell_where_time_went(plan.all);
   if (!asked.json && plan.all.front().scenario.swarm)
@@ -268,7 +299,7 @@ int run(const RunAsked& asked) {
   if (!asked.json && plan.sharded && !plan.all.front().scenario.swarm)
     print_out("this is one shard; run `raftsim report` on all shards to check `require`\n");
   std::fflush(stdout);
-  const auto code = plan.invalid.empty() ? code_of(worst(plan.all)) : kUsage;
+  const auto code = plan.invalid.empty() ? code_of(overall_verdict(plan.variation, plan.all)) : kUsage;
   if (const auto published = publish(asked.outlets, plan.all); !published.ok())
     return complain(published.error()), code == kPass ? kInternal : code;
   if (trace) {

@@ -9,7 +9,6 @@
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "sim/campaign/child_processes.hpp"
-#include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
 
@@ -64,9 +63,7 @@ std::string scenario_heading(const sim::Results& results) {
 }  // namespace
 
 std::optional<std::string> unchanged_text(const sim::Scenario& scenario) {
-  const auto text = check::read_text(scenario.file, "a scenario file");
-  if (!text.ok()) return std::nullopt;
-  const auto now = sim::parse_scenario(text.value(), scenario.file);
+  const auto now = sim::read_scenario(scenario.file, scenario.varied);
   if (!now.ok() || now->text_digest != scenario.text_digest) return std::nullopt;
   return now->text;
 }

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "cli/raftsim/print.hpp"
+#include "cli/raftsim/variation.hpp"
 #include "cli/raftsim/verbs.hpp"
 
 namespace raftsim {
@@ -33,10 +34,20 @@ base::Result<std::vector<std::string>> scenario_paths(const std::string& path) {
   return files;
 }
 
+// A warning begins with its key. Variants share it if it is the same up to the first number after that.
+void print_new_warnings(const sim::Scenario& scenario, std::set<std::string>& warned) {
+  const auto where = sim::variant_name(scenario.file, sim::settings_in(scenario.varied));
+  for (const auto& warning : scenario.warnings) {
+    const auto kind = warning.substr(0, warning.find_first_of("0123456789", warning.find(' ')));
+    if (scenario.varied.empty() || warned.insert(kind).second) complain(where + ": warning: " + warning);
+  }
+}
+
 }  // namespace
 
 std::vector<ScenarioFile> read_scenario_files(const std::vector<std::string>& paths,
-                                              const std::vector<std::string>& settings) {
+                                              const std::vector<sim::VariedSettings>& variants,
+                                              std::set<std::string>& warned) {
   std::vector<ScenarioFile> all;
   const auto add = [&](const std::string& file, base::Result<sim::Scenario> scenario) {
     if (!scenario.ok()) complain(scenario.error());
@@ -46,15 +57,21 @@ std::vector<ScenarioFile> read_scenario_files(const std::vector<std::string>& pa
     const auto files = scenario_paths(path);
     if (!files.ok()) add(path, files.failure());
     for (const auto& file : files.ok() ? files.value() : std::vector<std::string>()) {
-      for (const auto& setting : settings) {
-        if (!add(file, sim::read_scenario(file, setting))) break;
+      for (const auto& settings : variants) {
+        if (!add(file, sim::read_scenario(file, sim::settings_lines(settings)))) break;
         auto& scenario = all.back().scenario.value();
-        if (!setting.empty()) scenario.name += " " + setting.substr(setting.find('=') + 1);
-        for (const auto& warning : scenario.warnings) complain(file + ": warning: " + warning);
+        for (const auto& setting : settings) scenario.name += " " + setting.value;
+        print_new_warnings(scenario, warned);
       }
     }
   }
   return all;
+}
+
+base::Result<sim::Scenario> read_variant(const std::string& file, const std::vector<std::string>& options) {
+  const auto settings = parse_settings(options);
+  if (!settings.ok()) return settings.failure();
+  return sim::read_scenario(file, sim::settings_lines(settings.value()));
 }
 
 std::vector<std::string> name_clashes(const std::vector<const sim::Scenario*>& scenarios) {
@@ -70,7 +87,8 @@ std::vector<std::string> name_clashes(const std::vector<const sim::Scenario*>& s
 }
 
 int validate(const std::vector<std::string>& paths) {
-  const auto files = read_scenario_files(paths);
+  std::set<std::string> warned;
+  const auto files = read_scenario_files(paths, {sim::VariedSettings()}, warned);
   std::vector<const sim::Scenario*> valid;
   for (const auto& file : files) {
     if (file.scenario.ok()) valid.push_back(&file.scenario.value());

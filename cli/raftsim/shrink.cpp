@@ -1,4 +1,3 @@
-#include "cli/raftsim/print.hpp"
 #include "sim/shrink/shrink.hpp"
 
 #include <algorithm>
@@ -10,11 +9,12 @@
 
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/output_file.hpp"
+#include "cli/raftsim/print.hpp"
+#include "cli/raftsim/scenario_files.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/report.hpp"
 #include "sim/campaign/workers.hpp"
-#include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
 
@@ -53,9 +53,7 @@ int verify(const std::string& path, const sim::Shrunk& shrunk) {
 }  // namespace
 
 int shrink(const ShrinkAsked& asked) {
-  const auto text = check::read_text(asked.file, "a scenario file");
-  if (!text.ok()) return complain(text.error()), kUsage;
-  const auto scenario = sim::parse_scenario(text.value(), asked.file);
+  const auto scenario = read_variant(asked.file, asked.vary);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (!scenario->schedule && !asked.seed)
     return complain(asked.file + " has no schedule; choose a failing seed with --seed"), kUsage;

@@ -6,6 +6,7 @@
 #include "cli/common/shell_word.hpp"
 #include "cli/raftsim/print.hpp"
 #include "sim/engine/fault_overlaps.hpp"
+#include "sim/scenario/varied_settings.hpp"
 
 namespace raftsim {
 
@@ -94,8 +95,9 @@ std::string growth_line(const sim::Growth& growth) {
 }
 
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
-  const auto replay = "raftsim replay " + cli::shell_word(scenario.file) +
-                      (scenario.varied.empty() ? "" : " --vary " + cli::shell_word(scenario.varied));
+  auto replay = "raftsim replay " + cli::shell_word(scenario.file);
+  for (const auto& setting : sim::settings_in(scenario.varied))
+    replay += " --vary " + cli::shell_word(setting.text());
   if (scenario.schedule) return replay;
   std::string with;
   for (const auto& name : scenario.with_option) with += (with.empty() ? " --with " : ",") + name;

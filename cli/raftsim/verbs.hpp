@@ -43,7 +43,7 @@ struct RunAsked {
   std::vector<std::string> program;  // the words after `--`
   std::uint32_t copies = 0;          // of the program; 0 if the flag is missing
   std::string check;                 // a shell command that checks their outcome
-  std::string vary;                  // PATH=A,B,C; may be empty
+  std::vector<std::string> vary;     // each PATH=A,B,C or PATH=LOW..HIGH
 };
 int run(const RunAsked& asked);
 // Of each scenario its first seed; all, where they were asked for.
@@ -59,7 +59,9 @@ struct ReplayAsked {
   bool messages = false;
   bool swarm = false;
   sim::Switches with;
-  std::string vary;  // PATH=VALUE; may be empty
+  std::vector<std::string> vary;  // each PATH=VALUE
+  std::optional<std::uint32_t> client;
+  std::string lock;  // may be empty
 };
 int replay(const ReplayAsked& asked);
 
@@ -107,6 +109,7 @@ struct ShrinkAsked {
   unsigned jobs = 0;  // 0: one a processor
   bool swarm = false;
   sim::Switches with;
+  std::vector<std::string> vary;  // each PATH=VALUE
 };
 int shrink(const ShrinkAsked& asked);
 

@@ -70,6 +70,7 @@ Scenario scenario_of(const nlohmann::json& line) {
   scenario.ignores_bounds = line.value("no_expect", false);
   scenario.checks.skipped = line.value("skipped", std::vector<std::string>());
   scenario.with_option = line.value("with", Switches());
+  scenario.varied = line.value("vary", std::string());
   scenario.own_seeds = line.value("own_seeds", std::uint64_t{0});
   scenario.require = coverage_of(line.at("require"));
   scenario.require_per_seed = coverage_of(line.at("require_per_seed"));
@@ -195,6 +196,7 @@ void ResultsFile::scenario(const Scenario& scenario) {
                     {"require", scenario.require},
                     {"require_per_seed", scenario.require_per_seed}};
   if (!scenario.with_option.empty()) line["with"] = scenario.with_option;
+  if (!scenario.varied.empty()) line["vary"] = scenario.varied;
   if (scenario.ignores_bounds) line["no_expect"] = true;
   if (!scenario.checks.skipped.empty()) line["skipped"] = scenario.checks.skipped;
   if (scenario.own_seeds != 0) line["own_seeds"] = scenario.own_seeds;

@@ -22,6 +22,7 @@
 #include "sim/scenario/switches.hpp"
 #include "sim/scenario/timeline_fields.hpp"
 #include "sim/scenario/tuning_fields.hpp"
+#include "sim/scenario/varied_settings.hpp"
 #include "sim/scenario/workload_fields.hpp"
 #include "sim/scenario/world_fields.hpp"
 #include "sim/workloads/scripts/script.hpp"
@@ -495,17 +496,20 @@ base::Result<Scenario> parse_scenario(std::string_view text, const std::string& 
   return scenario;
 }
 
-base::Result<Scenario> read_scenario(const std::string& path, const std::string& setting) {
-  const auto text = check::read_text(path, "a scenario file");
+base::Result<Scenario> read_scenario(const std::string& path, const std::string& settings) {
+  auto text = check::read_text(path, "a scenario file");
   if (!text.ok()) return text.failure();
   auto scenario = parse_scenario(text.value(), path);
-  if (!scenario.ok() || setting.empty()) return scenario;
-  const auto changed = with_setting(text.value(), setting);
-  if (!changed.ok()) return base::Error{path + ": --vary " + setting + ": " + changed.error()};
-  scenario = parse_scenario(changed.value(), path + " with " + setting);
+  if (!scenario.ok() || settings.empty()) return scenario;
+  for (const auto& setting : settings_in(settings)) {
+    const auto changed = with_setting(text.value(), setting.text());
+    if (!changed.ok()) return base::Error{path + ": --vary " + setting.text() + ": " + changed.error()};
+    text = changed.value();
+  }
+  scenario = parse_scenario(text.value(), variant_name(path, settings_in(settings)));
   if (!scenario.ok()) return scenario;
   scenario->file = path;
-  scenario->varied = setting;
+  scenario->varied = settings;
   return scenario;
 }
 

@@ -245,7 +245,7 @@ struct Scenario {
   std::vector<Bound> bounds;          // of `expect`
   bool ignores_bounds = false;        // --no-expect
   std::vector<std::string> warnings;  // about settings that do not do what they seem to
-  std::string varied;                 // PATH=VALUE, if --vary has changed the file's text
+  std::string varied;                 // the settings_lines() of --vary, which has changed the text
 
   std::uint32_t machines() const { return servers + joiners; }
   // Returns whether the servers write a log of level 1 until they are upgraded.
@@ -281,8 +281,8 @@ struct Scenario {
 void draw_sizes(Scenario& scenario, RandomStream& random);
 
 base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file);
-// `setting` is empty, or PATH=VALUE as for with_setting().
-base::Result<Scenario> read_scenario(const std::string& path, const std::string& setting = {});
+// `settings` has a line of PATH=VALUE, as for with_setting(), for each change to the text.
+base::Result<Scenario> read_scenario(const std::string& path, const std::string& settings = {});
 
 // The JSON Schema of a scenario file.
 const char* scenario_schema();

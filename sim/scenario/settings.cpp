@@ -20,6 +20,8 @@ base::Result<std::string> with_setting(std::string_view text, const std::string&
   if (!parsed.ok()) return base::Error{parsed.error()};
   auto* at = &parsed.value();
   const auto path = setting.substr(0, equals);
+  if (!bounded_json::parse_ordered('"' + path + '"', bounded_json::kOwnValuesMax).ok())
+    return base::Error{"the path is not plain text"};
   for (std::size_t begin = 0; begin < path.size();) {
     const auto end = std::min(path.find_first_of(".[]", begin), path.size());
     const auto part = path.substr(begin, end - begin);

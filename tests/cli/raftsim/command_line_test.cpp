@@ -230,6 +230,105 @@ TEST_F(CommandLine, AComparisonBeginsWithItsTable) {
   EXPECT_THAT(shell("raftsim run passing.json --vary cluster.servers=1,3"), StartsWith("cluster.servers "));
 }
 
+constexpr const char* kGrid =
+    "raftsim run --vary 'workload[0].ttl=2s,20s' --vary 'timeline[0].for=100ms,3s,4s' cut.json --seeds 1";
+
+TEST_F(CommandLine, TwoSettingsGiveAGridAndEachViolationOnce) {
+  const auto text = shell(kGrid + std::string(" 2>/dev/null"), 1);
+  EXPECT_THAT(text, StartsWith("workload[0].ttl \\ timeline[0].for  100ms  3s         4s\n"
+                               "2s                                 pass   violation  violation\n"
+                               "20s                                pass   pass       pass\n"));
+  EXPECT_EQ(occurrences(text, " violates "), 1u) << text;
+  EXPECT_EQ(occurrences(shell(kGrid + std::string(" -v"), 1), " violates "), 2u);
+  EXPECT_THAT(shell(kGrid + std::string(" -o json"), 1),
+              AllOf(HasSubstr(R"("vary":{"workload[0].ttl":"20s","timeline[0].for":"3s"})"),
+                    testing::EndsWith(R"({"grid":["workload[0].ttl","timeline[0].for"],"rows":["2s","20s"],)"
+                                      R"("columns":["100ms","3s","4s"],"verdicts":)"
+                                      R"([["pass","violation","violation"],["pass","pass","pass"]]})"
+                                      "\n")));
+}
+
+TEST_F(CommandLine, TheFailureOfAGridIsReportedReplayedAndShrunk) {
+  const std::string run = " cut.json --vary 'workload[0].ttl=2s' --vary 'timeline[0].for=3s' --seed 1";
+  EXPECT_THAT(shell(kGrid + std::string(" --report r --junit j"), 1),
+              HasSubstr("raftsim replay" + run + "\n"));
+  EXPECT_THAT(shell("raftsim report r", 1), HasSubstr("raftsim replay" + run + "\n"));
+  EXPECT_EQ(occurrences(shell("cat j"), "<testsuite "), 6u);
+  EXPECT_THAT(shell("raftsim replay r/failure-1.json", 1), HasSubstr("7.000000s  end of: isolate"));
+  EXPECT_THAT(shell("raftsim replay" + run, 1), HasSubstr("7.000000s  end of: isolate"));
+  shell("raftsim shrink --budget 1ms -o small.json" + run);
+  EXPECT_THAT(shell("raftsim replay small.json", 1), HasSubstr("7.000000s  end of: isolate"));
+}
+
+TEST_F(CommandLine, ARangeGivesTheNearestValuesThatPassAndFail) {
+  const std::string run = "raftsim run cut.json --seeds 1 --vary 'timeline[0].for=";
+  const auto text = shell(run + "100ms..4s'");
+  std::smatch found;
+  ASSERT_TRUE(std::regex_search(text, found, std::regex(R"(\nboundary: .*for=(\w+) passes, (\w+) fails\n)")))
+      << text;
+  const std::string passes = found[1], fails = found[2];
+  EXPECT_THAT(text, HasSubstr("raftsim replay cut.json --vary 'timeline[0].for=" + fails + "'"));
+  shell(run + fails + "'", 1);
+  shell(run + passes + "'");
+  EXPECT_THAT(
+      shell(run + "4s..0.1s' -o json"),
+      HasSubstr(R"({"search":"timeline[0].for","verdict":"pass","boundaries":[{"passes":")" + passes +
+                R"(","fails":")" + fails + R"("}],"monotonic":true,"finished":true,"tried":{"100ms":)"));
+}
+
+TEST_F(CommandLine, AWarningIsPrintedForTheFirstVariantThatHasIt) {
+  const auto text = shell("raftsim run cut.json --seeds 1 --vary 'workload[0].ttl=2s,30s,40s'", 1);
+  EXPECT_THAT(text,
+              StartsWith("raftsim: cut.json with workload[0].ttl=30s: warning: timeline[0] comes too early"));
+  EXPECT_EQ(occurrences(text, "warning"), 1u) << text;
+}
+
+TEST_F(CommandLine, ARangeIsSearchedForEachValueOfAnotherSetting) {
+  EXPECT_THAT(
+      shell(
+          "raftsim run cut.json --seeds 1 --vary 'timeline[0].for=100ms,4s' --vary 'workload[0].ttl=2s..3s'",
+          1),
+      AllOf(HasSubstr("\nwith timeline[0].for=100ms, no boundary: workload[0].ttl passes with all 9 values"),
+            HasSubstr("\nwith timeline[0].for=4s, no boundary: workload[0].ttl fails with all 9 values")));
+}
+
+TEST_F(CommandLine, ASearchIsInconclusiveIfItsVerdictsAlternateOrOneIsMissing) {
+  write("two.json", R"({"raftsim": 1, "name": "two", "seeds": [1], "cluster": {"servers": 1, "clients": 1},
+    "workload": [{"command": "lockctl run a -- true"}], "expect": {"locks_granted": 2}})");
+  EXPECT_THAT(shell("raftsim run two.json --vary cluster.clients=1..4", 2),
+              HasSubstr("boundary: cluster.clients=1 fails, 2 passes\n"
+                        "boundary: cluster.clients=2 passes, 3 fails\n"
+                        "inconclusive: the verdicts do not change in one direction"));
+  // No client holds the lock at first.
+  EXPECT_THAT(shell("raftsim run cut.json --seeds 1 --vary 'timeline[0].at=10ms..4s'", 2),
+              HasSubstr("inconclusive: timeline[0].at neither passes nor fails with 10ms"));
+}
+
+TEST_F(CommandLine, AWrongVariationIsRefusedBeforeAnySeedRuns) {
+  const std::pair<std::string, std::string> refusals[] = {
+      {"'workload[0].ttl=1ms..5s'", "1ms is out of range"},
+      {"network.loss=0.1..0.5", "a range needs two different integers or durations"},
+      {"cluster.servers=3..3", "a range needs two"},
+      {"cluster.servers=1..1000000000000001", "a range needs two"},
+      {"cluster.servers=1,1", "'1' is listed twice"},
+      {"cluster.servers=$(seq -s, 1001)", "at most 1000 values"},
+      {"'a\xFF=1'", "the path is not plain text"},
+      {"cluster.servers", "expected PATH=VALUE"},
+      {"a=1 --vary a=2", "names a twice"},
+      {"a=1 --vary b=1 --vary c=1", "at most twice"},
+      {"a=1..2 --vary b=1..2", "only one setting can have a range"},
+      {"a=1..2 --junit j", "--junit cannot be combined with a range"},
+      {"a=1..2 --report r", "--report cannot"},
+      {"a=1..2 --markdown m", "--markdown cannot"},
+      {"a=1..2 --real", "--real cannot"}};
+  for (const auto& [arguments, error] : refusals) {
+    const auto text = shell("raftsim run cut.json --vary " + arguments, 64);
+    EXPECT_THAT(text, HasSubstr(error));
+    EXPECT_EQ(occurrences(text, "\n"), 1u) << text;
+  }
+  EXPECT_THAT(shell("cat j"), HasSubstr("--junit cannot be combined"));
+}
+
 TEST_F(CommandLine, AViolationOfSeveralSeedsIsStatedOnceInEveryOutput) {
   const auto text = shell("raftsim run cut.json --junit j --markdown m", 1);
   for (const auto& output :

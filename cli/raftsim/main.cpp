@@ -436,6 +436,9 @@ Examples:
   # Replay a seed
   raftsim replay scenarios/split.json --seed 7
 
+  # Follow one lock
+  raftsim replay scenario.json --seed 1 --lock deploy
+
   # Show the state of the cluster after 12.5 simulated seconds
   raftsim replay scenarios/split.json --seed 7 --until 12.5s
 
@@ -459,7 +462,14 @@ void add_replay(CLI::App& app, ReplayAsked& asked, int& code) {
       ->type_name("DURATION");
   verb->add_flag("--state", asked.state,
                  "Print the final state of the servers, disks, clients and in-flight messages");
-  verb->add_flag("--messages", asked.messages, "Also print every message between servers");
+  auto* messages = verb->add_flag("--messages", asked.messages, "Also print every message between servers");
+  verb->add_option("--client", asked.client, "Print only the faults and the events of this client")
+      ->type_name("N")
+      ->check(within(1, sim::kClientsMax))
+      ->excludes(messages);
+  verb->add_option("--lock", asked.lock, "Print only the faults and the events of this lock or job")
+      ->type_name("NAME")
+      ->excludes(messages);
   verb->add_option("--trace", asked.trace, "Write a trace for ui.perfetto.dev to this file")
       ->type_name("FILE");
   verb->add_option("--history", asked.history, "Write the client history to this file, for `raftsim check`")

@@ -3,6 +3,7 @@
 #include <optional>
 #include <ostream>
 
+#include "cli/raftsim/event_filter.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/scenario_files.hpp"
@@ -57,7 +58,9 @@ int replay(const ReplayAsked& asked) {
     if (!until.ok()) return complain("--until: " + until.error()), kUsage;
     options.until = until.value();
   }
-  options.trace = &out_stream();
+  EventFilter filter(out_stream(), asked.client, asked.lock);
+  std::ostream filtered(&filter);
+  options.trace = asked.client || !asked.lock.empty() ? &filtered : &out_stream();
   options.trace_messages = asked.messages;
   scenario->swarm = asked.swarm;
   scenario->with_option = asked.with;
@@ -76,6 +79,8 @@ int replay(const ReplayAsked& asked) {
   const auto outcome = sim::run_seed(scenario.value(), seed, options);
   out_stream() << outcome.state << std::flush;
   std::fflush(stdout);
+  if (options.trace == &filtered && !filter.has_matched())
+    complain("warning: no event matches --client or --lock; replay without them to see the names");
   if (outcome.picture_cut_short)
     complain(asked.trace + ": the trace was truncated because the run is too long");
   std::vector<sim::SeenEvent> again;

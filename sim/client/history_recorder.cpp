@@ -136,13 +136,10 @@ void History::tell(const std::string& line, const char* remark) {
   const auto parsed = check::parse_json(line, "history");
   CHECK(parsed.ok() && parsed.value().size() == 1);
   const auto& operation = parsed.value().front();
-  const auto number = operation.client;
-  const auto& name = names_[number - 1];
-  const bool same = name == "client " + std::to_string(number);
   const bool expiry = holds_alternative<check::Expire>(operation.op);
   const auto outcome = expiry ? "" : " -> " + (operation.ret ? check::describe(operation.ret) : "unknown");
-  trace_.line(queue_.now(), name + (same ? "" : " (now " + std::to_string(number) + ")") + "  " +
-                                operation.key + "  " + check::describe(operation.op) + outcome + remark);
+  trace_.line(queue_.now(), name_of(operation.client) + "  " + operation.key + "  " +
+                                check::describe(operation.op) + outcome + remark);
 }
 
 }  // namespace sim

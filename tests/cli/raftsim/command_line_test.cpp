@@ -329,6 +329,29 @@ TEST_F(CommandLine, AWrongVariationIsRefusedBeforeAnySeedRuns) {
   EXPECT_THAT(shell("cat j"), HasSubstr("--junit cannot be combined"));
 }
 
+TEST_F(CommandLine, AReplayCallsEachClientByOneName) {
+  EXPECT_THAT(shell("raftsim replay cut.json --seed 1", 1),
+              AllOf(ContainsRegex("client [12]  deploy  acquire"), Not(HasSubstr("(now "))));
+}
+
+TEST_F(CommandLine, AReplayShowsOneClientOrOneLockWithTheFaults) {
+  write("many.json", R"({"raftsim": 1, "name": "many", "cluster": {"servers": 1, "clients": 10}, "workload": [
+    {"clients": [1], "command": "lockctl run token -- sleep 3"},
+    {"clients": [2, 3, 4, 5, 6, 7, 8, 9, 10], "command": "lockctl run token/2 -- sleep 1"}],
+    "timeline": [{"at": "2s", "do": "pause", "select": "server:1", "for": "1s"}, {"at": "4s", "do": "heal"}]})");
+  const auto events = shell("raftsim replay many.json --seed 1 --client 1");
+  for (const auto* line :
+       {"client 1  starts ", "lock_granted token for client 1\n", "client 1  token  acquire",
+        "FAULT pause server 1", "end of the pause", "client 1  exits with 0", "seed 1: pass"})
+    EXPECT_THAT(events, HasSubstr(line));
+  EXPECT_THAT(events, Not(ContainsRegex("client (10|2)|leader_elected")));
+  // The end of a session names no lock.
+  EXPECT_EQ(shell("raftsim replay many.json --seed 1 --lock token"),
+            shell("raftsim replay many.json --seed 1 --client 1 | grep -v session_ended"));
+  EXPECT_THAT(shell("raftsim replay many.json --seed 1 --client 2 --lock token"),
+              HasSubstr("no event matches"));
+}
+
 TEST_F(CommandLine, AViolationOfSeveralSeedsIsStatedOnceInEveryOutput) {
   const auto text = shell("raftsim run cut.json --junit j --markdown m", 1);
   for (const auto& output :

@@ -42,8 +42,8 @@ CLI::Validator one_of(const std::vector<std::string>& words) {
 }
 
 constexpr const char* kSimulationCommands = "Simulation commands";
-constexpr const char* kSearchCommands = "Search commands";
 constexpr const char* kOtherCommands = "Other commands";
+constexpr const char* kContributorCommands = "Contributor commands";
 
 CLI::Option* add_jobs(CLI::App& verb, unsigned& jobs) {
   return verb.add_option("--jobs", jobs, "Number of parallel processes, 1 to 1024 (default: one per CPU)")
@@ -77,8 +77,8 @@ Exit codes:
 )";
 
 void add_explore(CLI::App& app, ExploreAsked& asked, int& code) {
-  auto* verb =
-      app.add_subcommand("explore", "Model-check the Raft core within given limits")->group(kSearchCommands);
+  auto* verb = app.add_subcommand("explore", "Model-check the Raft core within given limits")
+                   ->group(kContributorCommands);
   auto& bounds = asked.bounds;
   const auto bound = [&](const char* name, unsigned& value, unsigned low, unsigned high,
                          const std::string& what, const std::string& remark = "") {
@@ -184,7 +184,7 @@ Exit codes:
 
 void add_shrink(CLI::App& app, ShrinkAsked& asked, int& code) {
   auto* verb =
-      app.add_subcommand("shrink", "Reduce a failing run to a minimal scenario")->group(kSearchCommands);
+      app.add_subcommand("shrink", "Reduce a failing run to a minimal scenario")->group(kSimulationCommands);
   verb->add_option("FILE", asked.file, "Scenario file")->required();
   add_seed(*verb, asked.seed, "Failing seed; omit it if the scenario has a schedule");
   verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
@@ -223,7 +223,7 @@ Exit codes:
 
 void add_sweep(CLI::App& app, SweepAsked& asked, int& code) {
   auto* verb = app.add_subcommand("sweep", "Inject a fault at each disk operation, message or timer of a run")
-                   ->group(kSearchCommands);
+                   ->group(kContributorCommands);
   verb->add_option("FILE", asked.file, "Scenario file")->required();
   verb->add_option("--what", asked.what, "Faults to inject: all, disk, messages, timers or crashes")
       ->type_name("FAULTS")
@@ -337,7 +337,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   auto* jobs = add_jobs(*verb, asked.jobs);
   auto* budget = verb->add_option("--budget", asked.budget,
                                   "Run consecutive seeds in swarm mode for this long, such as 60s, favoring "
-                                  "the scenarios that still reach new states")
+                                  "the scenarios that still show new behavior")
                      ->type_name("DURATION");
   auto* swarm = verb->add_flag("--swarm", asked.swarm,
                                "Use swarm mode: give each seed a random subset of the faults, and random "
@@ -349,10 +349,11 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                  "Do not run the first seed a second time to check that it is deterministic");
   auto* shard =
       verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
-  verb->add_option("--vary", asked.vary,
-                   "Run the scenario with each value of a setting, or search PATH=LOW..HIGH for the boundary "
-                   "between pass and violation. Give it twice for a grid. Cannot be combined with --budget or "
-                   "--shard")
+  verb->add_option(
+          "--vary", asked.vary,
+          "Run the scenario with each value of a setting, or search PATH=LOW..HIGH for the boundary "
+          "between pass and violation. Give it twice for a grid. Cannot be combined with --budget or "
+          "--shard")
       ->type_name("PATH=A,B,C")
       ->allow_extra_args(false)
       ->excludes(budget)
@@ -376,9 +377,8 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                               "machine, and compare it with the simulation. Cannot be combined with --jobs, "
                               "--budget, --swarm, --shard, --report, --junit, --markdown, --github or "
                               "a --with other than chaos");
-  for (auto* other :
-       {jobs, budget, swarm, shard, verb->get_option("--report"), verb->get_option("--junit"),
-        verb->get_option("--markdown"), verb->get_option("--github")})
+  for (auto* other : {jobs, budget, swarm, shard, verb->get_option("--report"), verb->get_option("--junit"),
+                      verb->get_option("--markdown"), verb->get_option("--github")})
     real->excludes(other);
   verb->add_option("--copies", asked.copies, "Run the program on this many client machines (default: 1)")
       ->type_name("N")
@@ -465,7 +465,7 @@ void add_replay(CLI::App& app, ReplayAsked& asked, int& code) {
   auto* messages = verb->add_flag("--messages", asked.messages, "Also print every message between servers");
   verb->add_option("--client", asked.client, "Print only the faults and the events of this client")
       ->type_name("N")
-      ->check(within(1, sim::kClientsMax))
+      ->check(within(1, 1'000'000))
       ->excludes(messages);
   verb->add_option("--lock", asked.lock, "Print only the faults and the events of this lock or job")
       ->type_name("NAME")
@@ -731,7 +731,7 @@ std::string missing(const CLI::App& app, const CLI::ParseError& error) {
 constexpr const char* kMainFooter = R"(
 raftsim runs lockd's servers and clients in a deterministic simulation, injects network, disk, clock
 and process faults, and checks the results. A scenario is a JSON file that describes the cluster,
-the workload, the faults and the checks.
+the workload, the faults and the checks. The contributor commands test lockd and raftsim themselves.
 
 Examples:
   # Write an example, and run it
@@ -770,20 +770,11 @@ int main(int argc, char** argv) {
   add_replay(app, replay_asked, code);
   ReportAsked report_asked;
   add_report(app, report_asked, code);
-
   ShrinkAsked shrink_asked;
   add_shrink(app, shrink_asked, code);
-  SweepAsked sweep_asked;
-  add_sweep(app, sweep_asked, code);
-  ExploreAsked explore_asked;
-  add_explore(app, explore_asked, code);
 
   CheckAsked check_asked;
   add_check(app, check_asked, code);
-  app.add_subcommand("selftest", "Verify that the simulator is deterministic and detects a known failure")
-      ->group(kOtherCommands)
-      ->footer(kSelftestFooter)
-      ->callback([&] { code = selftest(); });
   app.add_subcommand("schema", "Print the JSON Schema of scenario files")
       ->group(kOtherCommands)
       ->footer(kSchemaFooter)
@@ -796,6 +787,15 @@ int main(int argc, char** argv) {
   app.add_subcommand("version", "Print the version")->group(kOtherCommands)->callback([] {
     print_out("%s\n", cli::version_line("raftsim").c_str());
   });
+
+  SweepAsked sweep_asked;
+  add_sweep(app, sweep_asked, code);
+  ExploreAsked explore_asked;
+  add_explore(app, explore_asked, code);
+  app.add_subcommand("selftest", "Verify that the simulator is deterministic and detects a known failure")
+      ->group(kContributorCommands)
+      ->footer(kSelftestFooter)
+      ->callback([&] { code = selftest(); });
   // Subcommands would inherit an earlier footer.
   app.footer(kMainFooter);
 

@@ -379,6 +379,12 @@ TEST_F(CommandLine, OnlyManyWaitsHavePercentiles) {
   EXPECT_THAT(shell("raftsim run crowd.json --seeds 1..5"), AllOf(HasSubstr("p90"), Not(HasSubstr("p99"))));
 }
 
+TEST_F(CommandLine, TheHelpListsTheContributorCommandsLast) {
+  EXPECT_THAT(
+      shell("raftsim --help"),
+      ContainsRegex("\n  version [^\n]*\n\nContributor commands:\n  sweep [^:]*explore [^:]*selftest "));
+}
+
 TEST_F(CommandLine, AnInvalidScenarioIsReportedInJunit) {
   write("broken.json", "{");
   shell("raftsim run broken.json --junit junit.xml", 64);

@@ -88,7 +88,9 @@ void add_near_calls(const std::vector<CallOfKey>& calls, Excerpt& excerpt) {
   }
 }
 
-Excerpt around_violation(const Recording& recording, std::optional<Model> model, const History& core) {
+Excerpt around_violation(const Recording& recording, std::optional<Model> model,
+                         const NotLinearizable& found) {
+  const auto& core = found.core;
   Excerpt excerpt{std::string(core.back().key)};
   for (const auto& operation : drawn_part(core)) excerpt.calls.push_back({operation, CallRole::conflicting});
   const auto calls = calls_of_key(recording, excerpt.key);
@@ -98,7 +100,9 @@ Excerpt around_violation(const Recording& recording, std::optional<Model> model,
   const auto order = linearize(recording.history, model, excerpt.key);
   if (!order || !order->stuck) return excerpt;
   const auto is_stuck = [&](const Operation& one) { return is_same_call(one, *order->stuck); };
-  if (!order->is_longest && std::ranges::none_of(core, is_stuck)) return excerpt;
+  // An order that ends at another reply would contradict the sentence.
+  if (found.blamed ? !is_stuck(*found.blamed) : !order->is_longest && std::ranges::none_of(core, is_stuck))
+    return excerpt;
   add_order(*order, excerpt);
   excerpt.stuck = *order->stuck;
   excerpt.states = order->states;
@@ -114,7 +118,7 @@ Excerpts excerpts_of(const Recording& recording, const Report& report) {
   const auto model = model_under(recording, report.reading);
   if (report.answer == Answer::violation) {
     if (!report.counterexample || report.counterexample->core.empty()) return {};
-    return {{around_violation(recording, model, report.counterexample->core)}};
+    return {{around_violation(recording, model, *report.counterexample)}};
   }
   std::set<std::string_view> keys;
   for (const auto& operation : recording.history) keys.insert(operation.key);

@@ -177,11 +177,15 @@ Verdict check(const History& history, Model model, const Budget& budget) {
   if (model == Model::txn || model == Model::multi_register)
     return check_transactions(history, model, budget);
   const Keys keys(history);
-  const auto result = check_in_rounds(keys.size(), budget, [&](std::size_t key, const Budget& round) {
-    return judge(keys.items(key), model, round);
-  });
+  const CheckItems check_items = [&](std::span<const Item> items, const Budget& limited) {
+    return judge(items, model, limited);
+  };
+  const CheckPart check_key = [&](std::size_t key, const Budget& round) {
+    return check_items(keys.items(key), round);
+  };
+  const auto result = check_in_rounds(keys.size(), budget, check_key);
   if (!result) return Linearizable{keys.size()};
-  return explain(keys.name(result->part), keys.items(result->part), result->judged, model, budget);
+  return explain(keys.name(result->part), keys.items(result->part), result->judged, check_items, model, budget);
 }
 
 }  // namespace check

@@ -77,11 +77,14 @@ Verdict check_transactions(const History& transactions, Model model, const Budge
     return Undecided{name, name + ": undecided, because their ranges cover too many keys"};
   }
   const KeyGroups groups(transactions);
+  const CheckItems check_items = [&](std::span<const Item> items, const Budget& limited) {
+    return check_group(items, model, limited);
+  };
   const auto result = check_in_rounds(
       groups.all().size(), budget,
-      [&](std::size_t group, const Budget& round) { return check_group(groups.all()[group], model, round); });
+      [&](std::size_t group, const Budget& round) { return check_items(groups.all()[group], round); });
   if (!result) return Linearizable{groups.keys()};
-  return explain(name, groups.all()[result->part], result->judged, model, budget);
+  return explain(name, groups.all()[result->part], result->judged, check_items, model, budget);
 }
 
 }  // namespace check

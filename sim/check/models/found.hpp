@@ -14,7 +14,7 @@ struct Unorderable {
   std::uint32_t item;  // the earliest return that no configuration survives
   // If it is known, a set of items that have no order, whatever the others returned. It includes `item`.
   std::vector<std::uint32_t> core = {};
-  std::string reason = {};  // a sentence about `core`, if the model has a specific one
+  std::string reason = {};  // a sentence about `core` that names `item` first, if the model has one
 };
 struct GaveUp {
   std::string reason = {};  // empty if the budget has run out

@@ -1,6 +1,7 @@
 #include "sim/check/search/explain.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sim/check/history/drawing.hpp"
@@ -43,38 +44,68 @@ std::string conflict_text(const Operation& stuck, const History& core) {
          (releases == 1 ? " release" : " releases");
 }
 
-// Returns the operations that are not weakened, and the context between them.
-History core_of(std::span<const Item> shrunk, const Operation& stuck, Model model) {
+// Returns the items that are not weakened, and the context between them.
+std::vector<std::uint32_t> core_of(std::span<const Item> shrunk, const Operation& stuck, Model model) {
   const auto weakened = kind_of(model).weakened;
   auto first_return = kNever;
   for (const auto& item : shrunk) {
     if (!(item.*weakened)) first_return = std::min(first_return, item.operation->end.value_or(kNever));
   }
-  History core;
-  for (const auto& item : shrunk) {
-    const Operation& one = *item.operation;
-    if (!(item.*weakened) || (is_context(one, stuck) && one.end.value_or(kNever) > first_return))
-      core.push_back(one);
+  std::vector<std::uint32_t> core;
+  for (std::uint32_t i = 0; i < shrunk.size(); ++i) {
+    const Operation& one = *shrunk[i].operation;
+    if (!(shrunk[i].*weakened) || (is_context(one, stuck) && one.end.value_or(kNever) > first_return))
+      core.push_back(i);
   }
   return core;
+}
+
+// Finds the core of a violation that a search has found. `similar` limits each further search.
+Unorderable shrunk_violation(const FirstViolation& first, Model model, const Budget& budget,
+                             const Budget& similar) {
+  const auto& items = first.prefix.items;
+  const auto stuck = first.is_first ? first.prefix.last : first.found.item;
+  auto suspects = up_to(items, *items[stuck].operation, model);
+  // Loose items may make the suspects orderable. All items are then used instead.
+  if (kind_of(model).weakened == &Item::loose &&
+      !base::holds_alternative<Unorderable>(judge(suspects, model, similar).found))
+    suspects = items;
+  const auto shrunk = shrink(std::move(suspects), model, budget);
+  const auto result = judge(shrunk, model, similar);
+  const auto* still = base::get_if<Unorderable>(&result.found);
+  std::map<const Operation*, std::uint32_t> numbers;
+  for (std::uint32_t i = 0; i < items.size(); ++i) numbers.emplace(items[i].operation, i);
+  Unorderable found{still ? numbers.at(shrunk[still->item].operation) : stuck};
+  for (const auto i : core_of(shrunk, *items[first.is_first ? stuck : found.item].operation, model))
+    found.core.push_back(numbers.at(shrunk[i].operation));
+  return found;
 }
 
 std::string about(const std::string& key, const std::string& sentence) {
   return key.empty() ? sentence : key + ": " + sentence;
 }
 
-NotLinearizable contradiction(const std::string& key, const Operation& stuck, History core,
-                              const std::string& reason = "") {
+NotLinearizable contradiction(const std::string& key, const FirstViolation& first) {
+  const auto& [prefix, found, is_first] = first;
+  const bool has_last = std::ranges::count(found.core, prefix.last) > 0;
+  const auto blamed = is_first || has_last ? prefix.last : found.item;
+  const Operation& call = *prefix.originals[blamed];
+  History core;
+  for (const auto item : found.core) core.push_back(*prefix.originals[item]);
+  if (std::ranges::count(found.core, blamed) == 0) core.push_back(call);
   std::ranges::stable_sort(core, {}, &Operation::start);
-  auto why = about(key, reason.empty() ? conflict_text(stuck, core) : reason);
+  const auto sentence = found.reason.empty() ? conflict_text(call, core)
+                        : found.item == blamed
+                            ? found.reason
+                            : describe_call(call) + ", which cannot be explained; " + found.reason;
   auto drawing = draw(core);
-  return {key, std::move(why), std::move(core), std::move(drawing)};
+  return {key, about(key, sentence), std::move(core), std::move(drawing), call};
 }
 
 }  // namespace
 
-Verdict explain(const std::string& key, std::span<const Item> items, const Judged& judged, Model model,
-                const Budget& budget) {
+Verdict explain(const std::string& key, std::span<const Item> items, const Judged& judged,
+                const CheckItems& check, Model model, const Budget& budget) {
   if (const auto* gave_up = base::get_if<GaveUp>(&judged.found)) {
     if (!gave_up->reason.empty()) return Undecided{key, about(key, "undecided, because " + gave_up->reason)};
     return Undecided{key, about(key, "undecided after " + std::to_string(judged.configurations) +
@@ -82,25 +113,12 @@ Verdict explain(const std::string& key, std::span<const Item> items, const Judge
                                          "; a larger budget may decide it")};
   }
   budget.on_violation();
-  const auto& found = base::get<Unorderable>(judged.found);
-  const Operation& stuck = *items[found.item].operation;
-  if (!found.core.empty()) {
-    History core;
-    for (const auto item : found.core) core.push_back(*items[item].operation);
-    return contradiction(key, stuck, std::move(core), found.reason);
-  }
+  auto first = first_violation(items, judged, check, budget);
   // Weakened operations can make a search far harder than the one that has found the violation.
-  const auto similar = at_most(budget, 100'000 + 2 * judged.configurations);
-  // Loose ones may also make the prefix orderable. The whole history is then used instead.
-  auto suspects = up_to(items, stuck, model);
-  if (kind_of(model).weakened == &Item::loose &&
-      !base::holds_alternative<Unorderable>(judge(suspects, model, similar).found))
-    suspects.assign(items.begin(), items.end());
-  const auto shrunk = shrink(std::move(suspects), model, budget);
-  const auto result = judge(shrunk, model, similar);
-  const auto* still = base::get_if<Unorderable>(&result.found);
-  const Operation& last = still ? *shrunk[still->item].operation : stuck;
-  return contradiction(key, last, core_of(shrunk, last, model));
+  if (first.found.core.empty())
+    first.found =
+        shrunk_violation(first, model, budget, at_most(budget, 100'000 + 2 * judged.configurations));
+  return contradiction(key, first);
 }
 
 }  // namespace check

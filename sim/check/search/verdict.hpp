@@ -56,6 +56,8 @@ struct NotLinearizable {
   std::string why;      // one sentence
   History core;         // the smallest set of operations found that still has no valid order
   std::string drawing;  // a timeline of `core`, one row per client
+  // The call of `core` that `why` blames. Only the check of linearizability names one.
+  std::optional<Operation> blamed = {};
 };
 struct Undecided {
   std::string key;

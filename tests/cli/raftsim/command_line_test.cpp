@@ -557,6 +557,16 @@ TEST_F(CommandLine, CheckReportsEachOfSeveralFiles) {
   EXPECT_THAT(page, Not(HasSubstr("<i>")));
 }
 
+TEST_F(CommandLine, CheckBlamesAStaleReadAndNotTheCorrectOneBeforeIt) {
+  write("h",
+        "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :write 2\n1 :ok :write 2\n"
+        "2 :invoke :read nil\n2 :ok :read 2\n3 :invoke :read nil\n3 :ok :read 1\n");
+  EXPECT_THAT(shell("raftsim check h --report r", 1),
+              HasSubstr("\nclient 3's read returned \"1\" at line 8"));
+  EXPECT_THAT(shell("cat r/index.html"),
+              testing::ContainsRegex("class=\"why\">client 3[^\n]*\n<p>When client 3"));
+}
+
 // Neither input ever ends. The timeouts only end a hung test.
 TEST_F(CommandLine, CheckKeepsItsBudgetWhileItReads) {
   EXPECT_EQ(shell("mkfifo p; timeout 60 raftsim check p --budget 50ms --junit j.xml", 2),

@@ -8,6 +8,7 @@
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/key_ranges.hpp"
 #include "sim/check/search/model_table.hpp"
+#include "tests/sim/check/blame.hpp"
 #include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
@@ -77,6 +78,26 @@ TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
     const auto judged = search(items, GetParam(), Budget{});
     ASSERT_TRUE(base::holds_alternative<Unorderable>(judged.found)) << found->why << "\n" << printed(history);
   }
+}
+
+TEST_P(Differential, BlamesTheFirstReplyAfterWhichNoOrderExists) {
+  base::Random random(seed() + 2, name_of(GetParam()));
+  std::uint64_t violations = 0;
+  for (std::uint64_t i = 0; i < cases() / 20; ++i) {
+    const auto history = test::some_history(random, GetParam(), 7);
+    const auto verdict = check(history, GetParam());
+    const auto* found = base::get_if<NotLinearizable>(&verdict);
+    // Without sessions, a prefix would let a client whose call is open continue under another number.
+    const auto lacks_session = [](const Operation& one) {
+      return !one.asker && !holds_alternative<Expire>(one.op);
+    };
+    if (!found || (GetParam() == Model::lock && std::ranges::any_of(history, lacks_session))) continue;
+    ++violations;
+    ASSERT_TRUE(test::blames_first_wrong_reply(
+        *found, history, [&](const History& known) { return test::has_an_order(known, GetParam()); }))
+        << printed(history);
+  }
+  EXPECT_GT(violations, cases() / 1'000);
 }
 
 // Random histories reach this rule only once in tens of thousands.

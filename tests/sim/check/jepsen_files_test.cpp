@@ -171,8 +171,8 @@ TEST(JepsenFiles, DistinguishSetsFromCounters) {
 TEST(JepsenFiles, ShowCyclesOfTransactionsOnLists) {
   const std::array<std::string, 4> append = {"1", "txn", "[[:append 9 1]]", "[[:append 9 1]]"};
   EXPECT_EQ(outcome_of(one_by_one({append, {"2", "txn", "[[:r 9 nil]]", "[[:r 9 nil]]"}})),
-            "list-append | no serial order exists: client 1's txn at line 1 returned before client 2's txn "
-            "at line 3 was "
+            "list-append | client 2's txn r 9 returned \"[]\" at line 4, which cannot be explained; no "
+            "serial order exists: client 1's txn at line 1 returned before client 2's txn at line 3 was "
             "called; client 2's txn at line 3 read key 9 without the append of client 1's txn at line 1");
   EXPECT_NE(outcome_of(one_by_one({append, append})).find("undecided, because 1 is appended to key 9 twice"),
             std::string::npos);

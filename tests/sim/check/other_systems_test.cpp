@@ -9,6 +9,7 @@
 #include "core/base/random.hpp"
 #include "sim/check/history/drawing.hpp"
 #include "sim/check/linearizability.hpp"
+#include "tests/sim/check/blame.hpp"
 
 namespace check::other_systems {
 namespace {
@@ -213,6 +214,19 @@ TEST_P(OtherSystems, AgreeWithBruteForce) {
   // Neither answer may be rare.
   EXPECT_GT(orderable, cases / 10);
   EXPECT_LT(orderable, cases * 19 / 20);
+}
+
+TEST_P(OtherSystems, BlameTheFirstReplyAfterWhichNoOrderExists) {
+  base::Random random(2, name_of(GetParam()));
+  for (int i = 0; i < 1'000; ++i) {
+    const auto history = Generator(random, GetParam()).history();
+    const bool has_names = std::ranges::any_of(history, [](const Operation& one) { return !!owner_in(one); });
+    const auto verdict = check(history, GetParam());
+    const auto* found = base::get_if<NotLinearizable>(&verdict);
+    if (!found) continue;
+    ASSERT_TRUE(test::blames_first_wrong_reply(
+        *found, history, [&](const History& known) { return has_an_order(known, {GetParam()}, has_names); }));
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Models, OtherSystems,

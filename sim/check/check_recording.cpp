@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "sim/check/citation.hpp"
@@ -60,10 +61,37 @@ class Readings {
       if (report->answer == Answer::pass) return confirm(lenient | choice);
     }
     const auto& violation = report_of(lenient);
-    return may_name_locks ? undecided({Assumption::unused_arguments}, violation.value()) : violation;
+    return may_name_locks ? undecided({Assumption::unused_arguments}, violation.value())
+                          : with_certain_keys(violation.value(), lenient, choices);
   }
 
  private:
+  // Another key fails only if it does so in every lenient reading. It is undecided if it fails in some
+  // reading.
+  Report with_certain_keys(Report report, Assumptions lenient, const std::vector<Assumptions>& choices) {
+    if (open_.empty() || !report.counterexample || report.counterexample->failing_keys.empty()) return report;
+    auto& found = *report.counterexample;
+    std::set<std::string> doubtful;
+    const auto add_keys_of = [&](Assumptions reading) -> std::vector<std::string> {
+      const auto& other = report_of(reading);
+      if (!other.ok() || !other->counterexample) return {};
+      const auto& its = *other->counterexample;
+      doubtful.insert(its.failing_keys.begin(), its.failing_keys.end());
+      doubtful.insert(its.undecided_keys.begin(), its.undecided_keys.end());
+      return its.failing_keys;
+    };
+    for (const auto& choice : choices) {
+      const auto failing = add_keys_of(lenient | choice);
+      std::erase_if(found.failing_keys, [&](const std::string& key) {
+        return key != found.key && !std::ranges::binary_search(failing, key);
+      });
+    }
+    if (!has_ended(budget_)) add_keys_of({});
+    for (const auto& key : found.failing_keys) doubtful.erase(key);
+    found.undecided_keys.assign(doubtful.begin(), doubtful.end());
+    return report;
+  }
+
   const base::Result<Report>& report_of(Assumptions reading) {
     reading = reading ^ (reading & kWithoutReading);
     auto known = reports_.find(reading);

@@ -111,6 +111,15 @@ class Keys {
   std::vector<Key> keys_;
 };
 
+void list_keys(const Keys& keys, const std::vector<PartResult>& others, NotLinearizable& found) {
+  found.failing_keys = {found.key};
+  for (const auto& other : others) {
+    const bool fails = base::holds_alternative<Unorderable>(other.judged.found);
+    (fails ? found.failing_keys : found.undecided_keys).push_back(keys.name(other.part));
+  }
+  std::ranges::sort(found.failing_keys);
+}
+
 }  // namespace
 
 base::Result<Model> model_named(std::string_view name) {
@@ -185,7 +194,12 @@ Verdict check(const History& history, Model model, const Budget& budget) {
   };
   const auto result = check_in_rounds(keys.size(), budget, check_key);
   if (!result) return Linearizable{keys.size()};
-  return explain(keys.name(result->part), keys.items(result->part), result->judged, check_items, model, budget);
+  auto verdict = explain(keys.name(result->part), keys.items(result->part), result->judged,
+                         check_items, model, budget);
+  // The explanation comes first, because the time may run out.
+  if (auto* found = base::get_if<NotLinearizable>(&verdict); found && budget.lists_keys)
+    list_keys(keys, check_remaining(*result, budget, check_key), *found);
+  return verdict;
 }
 
 }  // namespace check

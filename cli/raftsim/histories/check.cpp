@@ -100,6 +100,17 @@ std::string violation_verdict(const ::check::Recording& recording) {
          (model.ok() ? std::string(", model ") + name_of(model.value()) : "");
 }
 
+CheckedFile violating_file(const std::string& path, const ::check::Recording& recording,
+                           const ::check::Report& report) {
+  CheckedFile file{path, report.answer, violation_verdict(recording), report.lines};
+  if (!report.counterexample) return file;
+  file.why = report.counterexample->why;
+  file.failing_keys = report.counterexample->failing_keys;
+  file.undecided_keys = report.counterexample->undecided_keys;
+  for (auto& line : file.key_lines()) file.explanation.push_back(std::move(line));
+  return file;
+}
+
 base::Status save(const ::check::Recording& recording, const std::string& path) {
   OutputFile out(path, OutputFile::Mode::secret);
   out.stream() << ::check::to_binary(recording.history, recording.model);
@@ -122,8 +133,7 @@ class FileChecker {
     if (!report.ok()) return results_.add({path, std::nullopt, report.error()});
     const auto& lines = report->lines;
     if (report->answer == ::check::Answer::violation) {
-      results_.add({path, report->answer, violation_verdict(recording.value()), lines,
-                    report->counterexample ? report->counterexample->why : ""});
+      results_.add(violating_file(path, recording.value(), report.value()));
     } else {
       results_.add({path, report->answer, lines.front(), {lines.begin() + 1, lines.end()}});
     }
@@ -208,6 +218,7 @@ int check(const CheckAsked& asked) {
   Watchdog watchdog(settings->time, memory);
   ::check::Budget budget;
   budget.for_each_key = side_by_side;
+  budget.lists_keys = true;
   budget.is_over = [&] { return watchdog.is_over(); };
   // Several searches run at once. One that gives up early leaves the others their memory.
   budget.bytes = std::min(budget.bytes, memory / 4);

@@ -1,11 +1,32 @@
 #include "cli/raftsim/histories/checked_files.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <utility>
 
 #include "cli/raftsim/verbs.hpp"
+#include "core/base/plural.hpp"
 
 namespace raftsim {
+
+namespace {
+
+std::string key_list_line(const std::vector<std::string>& keys, const std::string& noun) {
+  constexpr std::size_t kKeysNamedMax = 20;
+  const auto named = std::min(keys.size(), kKeysNamedMax);
+  auto line = base::count_of(keys.size(), noun);
+  for (std::size_t i = 0; i < named; ++i) line += (i == 0 ? ": " : ", ") + keys[i];
+  return named == keys.size() ? line : line + " and " + std::to_string(keys.size() - named) + " more";
+}
+
+}  // namespace
+
+std::vector<std::string> CheckedFile::key_lines() const {
+  if (failing_keys.size() + undecided_keys.size() <= 1) return {};
+  std::vector lines{key_list_line(failing_keys, "failing key")};
+  if (!undecided_keys.empty()) lines.push_back(key_list_line(undecided_keys, "undecided key"));
+  return lines;
+}
 
 CheckedFiles::CheckedFiles(const std::vector<std::string>& paths) : paths_(paths) {}
 

@@ -19,6 +19,11 @@ struct CheckedFile {
   std::string why = {};      // the sentence of a counterexample
   std::string picture = {};  // from history_html()
   std::uint64_t elapsed_ns = 0;
+  std::vector<std::string> failing_keys = {};
+  std::vector<std::string> undecided_keys = {};  // beside a failing one
+
+  // Returns a line for each of the two lists, unless the explanation concerns the only key in them.
+  std::vector<std::string> key_lines() const;
 };
 
 // The files are checked in order. All methods are thread-safe.

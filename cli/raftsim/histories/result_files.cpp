@@ -39,6 +39,7 @@ std::string file_article(const CheckedFile& file) {
     if (!lines.empty()) html += "<pre>" + cli::markup(lines) + "</pre>\n";
   } else {
     html += "<p class=\"why\">" + cli::markup(file.why) + "</p>\n";
+    for (const auto& line : file.key_lines()) html += "<p>" + cli::markup(line) + "</p>\n";
   }
   return html + file.picture + "</article>\n";
 }

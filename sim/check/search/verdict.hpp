@@ -37,6 +37,7 @@ struct Budget {
   // also from within `for_each_key`.
   std::function<void()> on_violation = [] {};
   Candidate candidate = {};  // It is tried before any search.
+  bool lists_keys = false;   // After a violation, the other keys are checked too.
 };
 
 inline bool has_ended(const Budget& budget) {
@@ -58,6 +59,9 @@ struct NotLinearizable {
   std::string drawing;  // a timeline of `core`, one row per client
   // The call of `core` that `why` blames. Only the check of linearizability names one.
   std::optional<Operation> blamed = {};
+  // With Budget::lists_keys, if each key is checked separately. Both are sorted, and the first has `key`.
+  std::vector<std::string> failing_keys = {};
+  std::vector<std::string> undecided_keys = {};
 };
 struct Undecided {
   std::string key;

@@ -567,6 +567,36 @@ TEST_F(CommandLine, CheckBlamesAStaleReadAndNotTheCorrectOneBeforeIt) {
               testing::ContainsRegex("class=\"why\">client 3[^\n]*\n<p>When client 3"));
 }
 
+// Each key has a write of 1 and then a read, which returns `value`.
+std::string reads_of_keys(int first, int end, const std::string& value) {
+  std::ostringstream events;
+  for (int key = first; key < end; ++key) {
+    events << "0 :invoke :write [" << key << " 1]\n0 :ok :write [" << key << " 1]\n"
+           << "0 :invoke :read [" << key << " nil]\n0 :ok :read [" << key << " " << value << "]\n";
+  }
+  return events.str();
+}
+
+TEST_F(CommandLine, CheckCountsAllFailingKeysAndNamesTwenty) {
+  write("one", reads_of_keys(0, 2, "1") + reads_of_keys(2, 3, "2"));
+  EXPECT_THAT(shell("raftsim check one", 1), Not(HasSubstr("failing key")));
+  write("many", reads_of_keys(0, 10, "1") + reads_of_keys(10, 31, "2"));
+  const auto lists_keys = testing::ContainsRegex("21 failing keys: 10, 11, [0-9, ]*, 29 and 1 more");
+  EXPECT_THAT(shell("raftsim check many --report r --junit j.xml", 1),
+              testing::AllOf(HasSubstr("\n10: client 0's read"), lists_keys));
+  EXPECT_THAT(shell("cat r/index.html"), lists_keys);
+  EXPECT_THAT(shell("cat j.xml"), lists_keys);
+}
+
+TEST_F(CommandLine, CheckListsAKeyAsUndecidedIfItFailsOnlyUnderAnAssumption) {
+  write("h",
+        "process,type,f,key,value\n1,invoke,acquire,0,\n1,ok,acquire,0,false\n"
+        "1,invoke,acquire,1,\n1,ok,acquire,1,\n2,invoke,acquire,1,\n2,ok,acquire,1,\n");
+  EXPECT_THAT(shell("raftsim check h", 1), HasSubstr("1 failing key: \"1\"\n1 undecided key: \"0\"\n"));
+  EXPECT_THAT(shell("raftsim check h --assume true-refusals", 1),
+              HasSubstr("2 failing keys: \"0\", \"1\"\n"));
+}
+
 // Neither input ever ends. The timeouts only end a hung test.
 TEST_F(CommandLine, CheckKeepsItsBudgetWhileItReads) {
   EXPECT_EQ(shell("mkfifo p; timeout 60 raftsim check p --budget 50ms --junit j.xml", 2),

@@ -46,6 +46,15 @@ TEST(Budget, IsNotSpentOnAHardKeyBeforeAnEasyViolation) {
   EXPECT_LT(polls, 2'000);
 }
 
+TEST(Budget, LeavesAHardKeyUndecidedInTheListOfFailingKeys) {
+  auto history = hard();
+  for (const auto* key : {"a", "b", "z"}) history.push_back(write(30, key, "1"));
+  for (const auto* key : {"a", "z"}) history.push_back(read(31, key, "2"));
+  const auto verdict = check(history, Model::register_nil, {.configurations = 1'000, .lists_keys = true});
+  EXPECT_EQ(base::get<NotLinearizable>(verdict).failing_keys, (std::vector<std::string>{"a", "z"}));
+  EXPECT_EQ(base::get<NotLinearizable>(verdict).undecided_keys, std::vector<std::string>{"k"});
+}
+
 TEST(Budget, EndsTheShrinkingOfACounterexampleButKeepsTheVerdict) {
   History history;
   for (std::uint64_t i = 0; i < 4; ++i) history.push_back(write(i + 1, "k", std::to_string(i / 2)));

@@ -92,6 +92,13 @@ base::Status add_events(Format format, std::string_view text, const std::string&
   return read.ok() ? read : base::Error{file + ":" + read.error()};
 }
 
+base::Error log_without_operations(const HistoryText& file) {
+  return {file.name +
+          (is_jepsen_log(*file.text)
+               ? ": the log has no operations; if the test failed during its setup, the log shows why"
+               : ": no line is an operation in this format; check --format")};
+}
+
 base::Status require_permits(const std::string& file, const ReadOptions& options) {
   if (options.model != Model::semaphore || options.permits > 0) return base::Done{};
   return base::Error{file + ": the history does not record the size of the semaphore; add --permits N"};
@@ -129,7 +136,7 @@ base::Result<Recording> merge_events(const std::vector<HistoryText>& files, Read
     if (const auto added = add_events(file.format, *file.text, file.name, calls); !added)
       return added.failure();
     if (file.format == Format::jepsen_etcd && calls.recording.last_position == before)
-      return base::Error{file.name + ": no line is an operation in this format; check --format"};
+      return log_without_operations(file);
   }
   calls.recording.warnings = warn_of_separate_periods(calls);
   const Recording names{.history = {}, .files = calls.recording.files};
@@ -241,7 +248,7 @@ base::Result<Recording> read_recording(const std::string& path, std::optional<Fo
   if (const auto known = require_permits(name, options); !known) return known.failure();
   auto recording = parse_recording(found, *text, name, options);
   if (recording.ok() && found == Format::jepsen_etcd && recording->last_position == 0)
-    return base::Error{name + ": no line is an operation in this format; check --format"};
+    return log_without_operations(file.value());
   return recording;
 }
 

@@ -67,6 +67,19 @@ void expect_in_all_forms(const Events& events, Answer answer) {
   }
 }
 
+TEST(JepsenLog, WithoutOperationsIsRefusedWithThatCause) {
+  for (const auto* log :
+       {"2026-01-01 10:00:00,120{GMT}\tINFO\t[jepsen test runner] jepsen.core: Running test:\n {:a 1,\n :b "
+        "2}\n",
+        "2026-01-01 10:00:00,120{GMT}\tINFO\t[main] jepsen.cli: Test options:\n",
+        "Compiling shop.core\nINFO [2026-01-01 10:00:00,000] jepsen node n1 - shop.db installing\n"}) {
+    const auto recording = recording_in(log);
+    ASSERT_FALSE(recording.ok()) << log;
+    EXPECT_THAT(recording.error(), HasSubstr("the log has no operations"));
+  }
+  EXPECT_TRUE(recording_in("process,type,f,key\n0,invoke,acquire,INFO-jepsen\n").ok());
+}
+
 TEST(JepsenFiles, ShowAStaleRead) {
   expect_in_all_forms({{":nemesis", "info", "start", "nil"},
                        {"0", "invoke", "write", "[7 -1]"},

@@ -99,6 +99,17 @@ bool has_logger(std::string_view text) {
                              [&](auto logger) { return text.find(logger) != std::string_view::npos; });
 }
 
+// Jepsen's own messages have a level, and then a thread or a logger with its name.
+bool has_jepsen_message(std::string_view text) {
+  for (auto level = text.find("INFO"); level != std::string_view::npos; level = text.find("INFO")) {
+    text.remove_prefix(level);
+    const auto line = text.substr(0, text.find('\n'));
+    if (line.find_first_of(" \t") == 4 && line.find("jepsen") != std::string_view::npos) return true;
+    text.remove_prefix(line.size());
+  }
+  return false;
+}
+
 bool begins_with_event(std::string_view text) {
   EdnReader in(text);
   const auto process = in.atom().value_or("");
@@ -181,7 +192,7 @@ base::Status add_logged_line(std::string_view text, std::size_t line, Calls& cal
 }  // namespace
 
 bool is_jepsen_log(std::string_view text) {
-  return text.starts_with("INFO") || begins_with_event(text) || has_logger(text);
+  return text.starts_with("INFO") || begins_with_event(text) || has_logger(text) || has_jepsen_message(text);
 }
 
 bool is_jepsen_json(std::string_view text) {

@@ -306,6 +306,14 @@ JSON output:
 constexpr const char* kScenarioFiles = "Scenario files, or directories with them";
 constexpr const char* kReportDirectory = "Write results.jsonl, index.html and summary.md to this directory";
 
+void add_output_format(CLI::App& verb, bool& json) {
+  verb.add_option_function<std::string>(
+          "-o,--output", [&json](const std::string& output) { json = output == "json"; },
+          "Output format: text or json (default: text)")
+      ->type_name("FORMAT")
+      ->check(one_of({"text", "json"}));
+}
+
 void add_outlets(CLI::App& verb, Outlets& outlets) {
   verb.add_flag("-v,--verbose", outlets.verbose,
                 "Also show each variant of --vary in full, and the coverage and speed of the simulator");
@@ -365,11 +373,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   verb->add_option("--trace", asked.trace,
                    "Write a trace for ui.perfetto.dev of the first failing seed, or else of the first seed")
       ->type_name("FILE");
-  verb->add_option_function<std::string>(
-          "-o,--output", [&asked](const std::string& output) { asked.json = output == "json"; },
-          "Output format: text or json (default: text)")
-      ->type_name("FORMAT")
-      ->check(one_of({"text", "json"}));
+  add_output_format(*verb, asked.json);
 
   verb->option_defaults()->group("Options for real processes");
   auto* real = verb->add_flag("--real", asked.real,
@@ -545,6 +549,10 @@ Exit codes:
   1   The history is not linearizable
   2   The checker could not decide, or there was nothing to check
   64  Usage error, invalid file, or unsupported model
+
+JSON output:
+  One object per line for each history: file, verdict, summary and lines, and for a violation also
+  what, failing_keys and undecided_keys.
 )";
 
 void add_check(CLI::App& app, CheckAsked& asked, int& code) {
@@ -597,6 +605,7 @@ void add_check(CLI::App& app, CheckAsked& asked, int& code) {
                    "Also save the history in the binary format, which is about an eighth of the size and "
                    "loads faster")
       ->type_name("FILE");
+  add_output_format(*verb, asked.json);
   verb->footer(kCheckFooter);
   verb->callback([&] { code = check(asked); });
 }

@@ -87,6 +87,7 @@ struct CheckAsked {
   bool merge = false;
   std::string clock_error;
   std::string time_unit;  // s, ms, us or ns; may be empty
+  bool json = false;
   Outlets outlets{.is_of_check = true};
 };
 int check(const CheckAsked& asked);

@@ -225,7 +225,7 @@ int check(const CheckAsked& asked) {
   auto histories = asked.files;
   if (asked.merge && histories.size() > 1)
     histories = {histories.front() + " and " + std::to_string(histories.size() - 1) + " more"};
-  CheckedFiles results(histories);
+  CheckedFiles results(histories, asked.json);
   const auto end = watchdog.run([&] {
     FileChecker checker(asked, settings.value(), budget, results);
     for (const auto& path : histories) checker.check(path);

@@ -22,6 +22,8 @@ struct CheckedFile {
   std::vector<std::string> failing_keys = {};
   std::vector<std::string> undecided_keys = {};  // beside a failing one
 
+  // Returns "pass", "violation", "inconclusive" or "invalid".
+  std::string verdict_name() const;
   // Returns a line for each of the two lists, unless the explanation concerns the only key in them.
   std::vector<std::string> key_lines() const;
 };
@@ -29,7 +31,8 @@ struct CheckedFile {
 // The files are checked in order. All methods are thread-safe.
 class CheckedFiles {
  public:
-  explicit CheckedFiles(const std::vector<std::string>& paths);
+  // With `json`, each file gets one line when it is complete.
+  CheckedFiles(const std::vector<std::string>& paths, bool json);
 
   // Prints the verdict of the current file, unless that has happened.
   void announce_violation(const std::string& verdict);
@@ -46,6 +49,7 @@ class CheckedFiles {
 
   std::mutex mutex_;
   std::vector<std::string> paths_;
+  bool json_;
   std::vector<CheckedFile> done_;
   bool is_closed_ = false;
   std::optional<std::string> announced_;  // of the current file

@@ -21,10 +21,10 @@ int urgency(const CheckedFile& file) {
   if (!file.answer) return 1;
   return file.answer == ::check::Answer::violation ? 0 : file.answer == ::check::Answer::pass ? 3 : 2;
 }
-constexpr const char* kVerdictsByUrgency[] = {"violation", "invalid", "inconclusive", "pass"};
+constexpr int kUrgencies = 4;
 
 std::string verdict_badge(const CheckedFile& file) {
-  const std::string verdict = kVerdictsByUrgency[urgency(file)];
+  const auto verdict = file.verdict_name();
   return "<span class=\"badge " + verdict + "\">" + verdict + "</span>";
 }
 
@@ -48,10 +48,10 @@ std::string file_article(const CheckedFile& file) {
 std::string history_page(const std::vector<CheckedFile>& files) {
   const auto& worst = *std::ranges::min_element(files, {}, urgency);
   auto body = "<h1>raftsim check " + verdict_badge(worst) + "</h1>\n";
-  for (int rank = 0; rank < std::ssize(kVerdictsByUrgency); ++rank) {
+  for (int rank = 0; rank < kUrgencies; ++rank) {
     for (const auto& file : files) body += urgency(file) == rank ? file_article(file) : "";
   }
-  return framed_page(kVerdictsByUrgency[urgency(worst)], body, urgency(worst) == 0 ? player_script() : "");
+  return framed_page(worst.verdict_name(), body, urgency(worst) == 0 ? player_script() : "");
 }
 
 JunitCase junit_case_of(const CheckedFile& file) {

@@ -597,6 +597,22 @@ TEST_F(CommandLine, CheckListsAKeyAsUndecidedIfItFailsOnlyUnderAnAssumption) {
               HasSubstr("2 failing keys: \"0\", \"1\"\n"));
 }
 
+TEST_F(CommandLine, CheckPrintsOneJsonObjectForEachHistory) {
+  write("bad", reads_of_keys(0, 2, "2"));
+  shell("head -n 2 bad >good; head -n 1 bad >open");
+  shell("raftsim check --output json good open 'no\"file' bad >out", 1);
+  EXPECT_EQ(shell("jq -c '[.file, .verdict, .failing_keys, .undecided_keys]' out"),
+            R"(["good","pass",null,null]
+["open","inconclusive",null,null]
+["no\"file","invalid",null,null]
+["bad","violation",["0","1"],[]]
+)");
+  EXPECT_EQ(shell("tail -n 1 out | jq -r '.summary, .lines[]'"), shell("raftsim check bad", 1));
+  EXPECT_THAT(shell("jq -r '.what // empty' out"), StartsWith("0: client 0's read"));
+  EXPECT_THAT(shell("mkfifo p; timeout 60 raftsim check p --budget 50ms -o json", 2),
+              StartsWith(R"({"file":"p","verdict":"inconclusive")"));
+}
+
 // Neither input ever ends. The timeouts only end a hung test.
 TEST_F(CommandLine, CheckKeepsItsBudgetWhileItReads) {
   EXPECT_EQ(shell("mkfifo p; timeout 60 raftsim check p --budget 50ms --junit j.xml", 2),

@@ -1,16 +1,17 @@
 // lockctl dev restart: a rolling restart of the local cluster.
 #include <algorithm>
+#include <map>
 #include <thread>
 #include <utility>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
 #include "cli/lockctl/dev/leader.hpp"
 #include "cli/lockctl/dev/program_flags.hpp"
 #include "cli/lockctl/dev/server.hpp"
+#include "cli/lockctl/dev/server_list.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "net/os/clock.hpp"
 
@@ -28,8 +29,8 @@ Examples:
   # Restart all servers
   lockctl dev restart
 
-  # Restart server 2, or start it after `lockctl dev kill 2`
-  lockctl dev restart 2
+  # Restart servers 1 and 2, or start them after `lockctl dev kill 1,2`
+  lockctl dev restart 1,2
 
   # Restart all servers with another setting
   lockctl dev restart -- --heartbeat 20ms)";
@@ -79,7 +80,7 @@ std::vector<DevServer>::iterator next_of(DevCluster& cluster, const std::vector<
 
 struct DevRestart {
   std::string folder;
-  std::string target;  // for select_server(); empty means all, one after the other
+  ServerList targets;
   ProgramChange program;
 };
 
@@ -89,6 +90,22 @@ base::Status restart_one(const Global& global, const std::string& lockd, DevClus
   const auto back = restart(lockd, cluster, server);
   if (!back) return back.failure();
   print_notice(global.quiet, title_of(server) + " restarted" + back.value());
+  return base::Done{};
+}
+
+// Servers that are down or paused come first and the leader last, so that a majority runs if it can.
+base::Status restart_listed(const Global& global, const std::string& lockd, DevCluster& cluster,
+                            const std::vector<DevServer>& servers) {
+  const auto health = servers.size() > 1 ? health_of_own(cluster, 2s) : std::vector<ServerHealth>();
+  const auto* leader = connected_leader(cluster, health);
+  std::multimap<int, std::uint64_t> nodes;
+  for (const auto& server : servers) {
+    const bool leads = leader != nullptr && leader->node == server.node;
+    nodes.emplace(!server.running() || is_paused(server) ? 0 : leads ? 2 : 1, server.node);
+  }
+  for (const auto& [rank, node] : nodes) {
+    if (auto restarted = restart_one(global, lockd, cluster, node); !restarted) return restarted;
+  }
   return base::Done{};
 }
 
@@ -113,15 +130,11 @@ int execute(const Global& global, const DevRestart& wanted) {
   const auto former = std::exchange(cluster.settings.program, wanted.program.applied_to(cluster));
   const auto lockd = find_lockd(cluster.settings.program);
   if (!lockd) return fail(lockd.failure(), cli::kFailed);
-  std::uint64_t node = 0;
-  if (!wanted.target.empty()) {
-    const auto selected = select_server(cluster, wanted.target, global.timeout);
-    if (!selected) return fail(selected.failure(), is_role(wanted.target) ? cli::kNo : cli::kUsage);
-    node = selected.value()->node;
-  }
+  const auto [servers, code] = wanted.targets.select(cluster, global.timeout);
+  if (code != cli::kYes) return code;
   if (const auto alone = check_no_foreign_server(cluster); !alone) return fail(alone.failure(), cli::kFailed);
-  const auto restarted = node != 0 ? restart_one(global, lockd.value(), cluster, node)
-                                   : restart_all(global, lockd.value(), cluster);
+  const auto restarted = wanted.targets.has_all() ? restart_all(global, lockd.value(), cluster)
+                                                  : restart_listed(global, lockd.value(), cluster, servers);
   if (restarted) return cli::kYes;
   if (std::exchange(cluster.settings.program, former) == former)
     return fail(restarted.failure(), cli::kFailed);
@@ -134,20 +147,20 @@ int execute(const Global& global, const DevRestart& wanted) {
 }
 
 struct DevRestartFlags : DirFlags {
-  std::string target;
+  std::vector<std::string> targets;
   ProgramFlags program;
 
   void declare(Flags& flags) {
-    flags.optional_operand("SERVER", target, "Server id, leader, follower or all (default: all)");
+    flags.optional_operand("SERVER", targets,
+                           "Server ids, leader, follower or all, with commas (default: all)");
     program.declare(flags);
     flags.server_flags(program.server_flags);
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const {
-    const bool all = target.empty() || target == "all";
-    if (!all && !is_role(target)) read_server_id(target);
+    const ServerList list(targets.empty() ? std::vector<std::string>{"all"} : targets);
     auto change = program.read();
-    return action_for(global, DevRestart{folder, all ? "" : target, std::move(change)});
+    return action_for(global, DevRestart{folder, list, std::move(change)});
   }
 };
 
@@ -155,7 +168,7 @@ struct DevRestartFlags : DirFlags {
 
 Verb dev_restart_verb() {
   return {.name = "restart",
-          .about = "Restart one server, or do a rolling restart of all",
+          .about = "Do a rolling restart of some or all servers",
           .help = kDevRestartHelp,
           .declare = declare<DevRestartFlags>};
 }

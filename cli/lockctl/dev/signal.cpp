@@ -1,26 +1,30 @@
-// lockctl dev kill, pause, resume: sends signals to a server of the local cluster.
+// lockctl dev kill, pause, resume: sends signals to servers of the local cluster.
 #include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <functional>
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/dev/dev.hpp"
-#include "cli/lockctl/dev/leader.hpp"
 #include "cli/lockctl/dev/server.hpp"
+#include "cli/lockctl/dev/server_list.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "core/base/parse_integer.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kDevKillHelp = R"(
 `lockctl dev up` starts all killed servers again, and `lockctl dev restart N` starts one. `leader`
-and `follower` wait for an election, for at most --timeout, while a majority is running.
+and `follower` wait for an election, for at most --timeout, while a majority is running. If a listed
+server is unknown or down, none gets the signal.
 
 Examples:
   # Crash the leader with SIGKILL to test failover
   lockctl dev kill leader
+
+  # Crash two servers at once
+  lockctl dev kill 1,2
 
   # Shut server 2 down gracefully
   lockctl dev kill 2 --signal TERM)";
@@ -38,11 +42,13 @@ Examples:
   # Resume all paused servers
   lockctl dev resume all)";
 
+constexpr const char* kServerListHelp = "Server ids, leader, follower or all, with commas";
+
 using namespace std::chrono_literals;
 
 struct DevKill {
   std::string folder;
-  std::string target;  // for select_server()
+  ServerList targets;
   std::string signal = "KILL";
 };
 
@@ -69,6 +75,16 @@ base::Status await_effect(const DevServer& server, int signal) {
   return base::Done{};
 }
 
+// Signal 0 tests each server first, so that a list with a mistake has no effect.
+base::Status signal_servers(const std::vector<DevServer>& servers, int signal) {
+  for (const int number : {0, signal}) {
+    for (const auto& server : servers) {
+      if (auto sent = signal_server(server, number); !sent) return sent;
+    }
+  }
+  return base::Done{};
+}
+
 int execute(const Global& global, const DevKill& kill) {
   const auto cluster = open_dev_cluster(global, kill.folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
@@ -76,101 +92,99 @@ int execute(const Global& global, const DevKill& kill) {
   if (!signal)
     return fail("--signal: unknown signal '" + kill.signal + "'; use a name such as KILL, TERM, STOP or CONT",
                 cli::kUsage);
-  const auto selected = select_server(cluster.value(), kill.target, global.timeout);
-  if (!selected) return fail(selected.failure(), is_role(kill.target) ? cli::kNo : cli::kUsage);
-  const auto* server = selected.value();
-  const auto node = server->node;
-  if (const auto sent = signal_server(*server, *signal); !sent) return fail(sent.failure(), cli::kNo);
-  if (const auto done = await_effect(*server, *signal); !done) return fail(done.failure(), cli::kFailed);
-  print_notice(global.quiet, "sent " + kill.signal + " to server " + std::to_string(node) + " (pid " +
-                                 std::to_string(server->pid) + ", " + server->endpoint + ")" +
-                                 undo_hint(*signal, node));
+  const auto [servers, code] = kill.targets.select(cluster.value(), global.timeout);
+  if (code != cli::kYes) return code;
+  if (servers.empty()) return fail("no server is running; start them with `lockctl dev up`", cli::kNo);
+  if (const auto sent = signal_servers(servers, *signal); !sent) return fail(sent.failure(), cli::kNo);
+  for (const auto& server : servers) {
+    if (const auto done = await_effect(server, *signal); !done) return fail(done.failure(), cli::kFailed);
+    print_notice(global.quiet, "sent " + kill.signal + " to " + title_of(server) + " (pid " +
+                                   std::to_string(server.pid) + ", " + server.endpoint + ")" +
+                                   undo_hint(*signal, server.node));
+  }
   return cli::kYes;
 }
 
 struct DevResume {
   std::string folder;
-  std::string target;  // a server id, or "all"
+  ServerList targets;  // without a role
 };
-
-int resume(const Global& global, const DevServer& server) {
-  const bool was_paused = is_paused(server);
-  if (const auto sent = signal_server(server, SIGCONT); !sent) return fail(sent.failure(), cli::kNo);
-  print_notice(global.quiet, title_of(server) + (was_paused ? " resumed" : " was not paused"));
-  return cli::kYes;
-}
-
-int resume_all(const Global& global, const DevCluster& cluster) {
-  if (std::ranges::none_of(cluster.servers, is_paused)) print_notice(global.quiet, "no server is paused");
-  int code = cli::kYes;
-  for (const auto& server : cluster.servers) {
-    if (is_paused(server)) code = std::max(code, resume(global, server));
-  }
-  return code;
-}
 
 int execute(const Global& global, const DevResume& wanted) {
   const auto cluster = existing_dev_cluster(wanted.folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
-  if (wanted.target == "all") return resume_all(global, cluster.value());
-  const auto node = base::parse_integer<std::uint64_t>(wanted.target);
-  for (const auto& server : cluster->servers) {
-    if (server.node == node) return resume(global, server);
-  }
-  return fail("unknown server '" + wanted.target + "'; use `all` or an id from `lockctl dev status`",
-              cli::kUsage);
+  auto [servers, code] = wanted.targets.select(cluster.value(), global.timeout);
+  if (code != cli::kYes) return code;
+  if (wanted.targets.has_all()) std::erase_if(servers, std::not_fn(is_paused));
+  std::vector<std::string> notices;
+  for (const auto& server : servers)
+    notices.push_back(title_of(server) + (is_paused(server) ? " resumed" : " was not paused"));
+  if (const auto sent = signal_servers(servers, SIGCONT); !sent) return fail(sent.failure(), cli::kNo);
+  if (servers.empty()) print_notice(global.quiet, "no server is paused");
+  for (const auto& notice : notices) print_notice(global.quiet, notice);
+  return cli::kYes;
 }
 
 struct DevKillFlags : DirFlags {
-  std::string target, signal = "KILL";
+  std::vector<std::string> targets;
+  std::string signal = "KILL";
 
   void declare(Flags& flags) {
-    flags.operand("SERVER", target, "Server id, leader or follower");
+    flags.operand("SERVER", targets, kServerListHelp);
     flags.value("-s,--signal", signal, "SIGNAL", "Signal name or number (default: KILL)");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return action_for(global, DevKill{folder, target, signal}); }
+  Action read(const Global& global) const {
+    return action_for(global, DevKill{folder, ServerList(targets), signal});
+  }
 };
 
 struct DevPauseFlags : DirFlags {
-  std::string target;
+  std::vector<std::string> targets;
 
   void declare(Flags& flags) {
-    flags.operand("SERVER", target, "Server id, leader or follower");
+    flags.operand("SERVER", targets, kServerListHelp);
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return action_for(global, DevKill{folder, target, "STOP"}); }
+  Action read(const Global& global) const {
+    return action_for(global, DevKill{folder, ServerList(targets), "STOP"});
+  }
 };
 
 struct DevResumeFlags : DirFlags {
-  std::string target;
+  std::vector<std::string> targets;
 
   void declare(Flags& flags) {
-    flags.operand("SERVER", target, "Server id, or all");
+    flags.operand("SERVER", targets, "Server ids with commas, or all");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return action_for(global, DevResume{folder, target}); }
+  Action read(const Global& global) const {
+    const ServerList list(targets);
+    if (list.has_role())
+      throw UsageError("a paused server has no role; use `all` or ids from `lockctl dev status`");
+    return action_for(global, DevResume{folder, list});
+  }
 };
 
 }  // namespace
 
 Verb dev_kill_verb() {
   return {.name = "kill",
-          .about = "Kill a server, or send it another signal",
+          .about = "Kill servers, or send them another signal",
           .help = kDevKillHelp,
           .declare = declare<DevKillFlags>};
 }
 
 Verb dev_pause_verb() {
   return {.name = "pause",
-          .about = "Pause a server with SIGSTOP",
+          .about = "Pause servers with SIGSTOP",
           .help = kDevPauseHelp,
           .declare = declare<DevPauseFlags>};
 }
 
 Verb dev_resume_verb() {
   return {.name = "resume",
-          .about = "Resume a paused server",
+          .about = "Resume paused servers",
           .help = kDevResumeHelp,
           .declare = declare<DevResumeFlags>};
 }

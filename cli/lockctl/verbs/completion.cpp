@@ -108,8 +108,8 @@ std::string find_words(const Syntax& all) {
   out += "    completion) offered='bash zsh fish' ;;\n";
   out += "    help) offered='" + cli::join(verbs_behind(all, "")) + "' ;;\n";
   out +=
-      "    'dev kill'|'dev pause') offered=\"$offered leader follower\" ;;\n    'dev resume'|'dev restart') "
-      "offered=\"$offered all\" ;;\n";
+      "    'dev kill'|'dev pause'|'dev restart') offered=\"$offered leader follower all\" ;;\n"
+      "    'dev resume') offered=\"$offered all\" ;;\n";
   out += "    'dev partition'|'dev delay') offered=\"$offered leader follower servers clients\" ;;\n";
   out += R"sh(    'pool '*)
       case "$cur" in

@@ -43,6 +43,8 @@ TEST_F(Completion, OffersVerbs) {
   EXPECT_EQ(offered({"ru"}), "run ");
   EXPECT_EQ(offered({"--output", "json", "down"}), "downgrade ");
   EXPECT_EQ(offered({"dev", "re"}), "remove restart resume ");
+  EXPECT_EQ(offered({"dev", "kill", "a"}), "all ");
+  EXPECT_EQ(offered({"dev", "restart", "1", "l"}), "leader ");
   EXPECT_EQ(offered({"cert", "c"}), "ca client ");
 }
 

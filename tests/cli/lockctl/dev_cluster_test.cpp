@@ -122,10 +122,39 @@ TEST_F(LocalCluster, DoesNotTakeAServerWithAnUnknownPidForStopped) {
   does("project", "mv cluster.json .lockd-dev");
 }
 
-TEST_F(LocalCluster, SignalsTakeOneServerAndHaveTheirEffectOnReturn) {
+TEST_F(LocalCluster, SignalsAndRestartsTakeAListOfServers) {
+  const auto after = [&](const std::string& command, const std::string& role) {
+    return does("project",
+                command + "; lockctl -o json dev status | jq -j 'select(.role == \"" + role + "\").node'");
+  };
+  does("project", "lockctl dev up --dir . --servers 3");
+  EXPECT_EQ(after("lockctl dev pause 1,3", "paused"), "13");
+  EXPECT_EQ(after("lockctl dev resume 3 1", "paused"), "");
+  EXPECT_EQ(after("lockctl dev kill leader,follower,leader", "down").size(), 2U);
+  EXPECT_EQ(after("lockctl dev kill all", "down"), "123");
+  fails("project", "lockctl dev kill all", "no server is running");
+  EXPECT_EQ(after("lockctl dev restart 1,2 -- --heartbeat 20ms", "down"), "3");
+  // The majority would be lost if server 1 came first.
+  EXPECT_THAT(does("project", "lockctl dev restart 1,3 2>&1"),
+              testing::ContainsRegex("server 3 restarted and caught up\n.*server 1 restarted and caught up"));
+}
+
+TEST_F(LocalCluster, AListWithAMistakeAffectsNoServer) {
+  does("project", "lockctl dev up --dir . --servers 2; lockctl dev kill 2");
+  const std::string pid = "lockctl -o json dev status | jq 'select(.running and .role != \"paused\").pid'";
+  const auto before = does("project", pid);
+  for (const std::string verb : {"kill", "pause", "resume", "restart"}) {
+    fails("project", "lockctl dev " + verb + " 1,3", "unknown server '3'");
+    fails("project", "lockctl dev " + verb + " 1,", "unknown server ''");
+  }
+  fails("project", "lockctl dev kill 1,2", "server 2 is not running");
+  fails("project", "lockctl dev resume leader", "a paused server has no role");
+  EXPECT_NE(before, "");
+  EXPECT_EQ(does("project", pid), before);
+}
+
+TEST_F(LocalCluster, SignalsHaveTheirEffectOnReturn) {
   does("project", "lockctl dev up --dir . --servers 1");
-  fails("project", "lockctl dev kill 1,2", "unknown server '1,2'");
-  fails("project", "lockctl dev resume 1,2", "unknown server '1,2'");
   EXPECT_THAT(does("project", "lockctl dev kill 1 --signal TERM; lockctl -o json dev status || :"),
               testing::ContainsRegex("\"running\": ?false"));
 }

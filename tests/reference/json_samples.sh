@@ -161,6 +161,7 @@ cluster() {
   sample dev-fault dev partition worker
   sample dev-fault dev delay 1s worker --from 1 --for 1h
   quietly lockctl dev heal --for 10m
+  sample dev-ls dev ls
   sample dev-status dev status
   lockctl --output json dev status | jq -c '.faults[]' | label dev-fault
   sample dev-logs dev logs

@@ -193,6 +193,12 @@ std::optional<std::uint16_t> port_of(const std::string& address) {
   return base::parse_integer<std::uint16_t>(std::string_view(address).substr(address.rfind(':') + 1));
 }
 
+std::string data_argument_of(pid_t pid) {
+  const auto arguments = cli::arguments_of(pid);
+  const auto flag = std::ranges::find(arguments, "--data");
+  return arguments.end() - flag >= 2 ? *std::next(flag) : "";
+}
+
 bool DevServer::running() const {
   if (is_unmanaged) return true;
   if (pid == 0) return false;
@@ -224,11 +230,9 @@ std::string DevCluster::log_of(const DevServer& server) const {
 
 bool DevCluster::has_moved_under(const DevServer& server) const {
   if (server.is_unmanaged || !server.running()) return false;
-  const auto arguments = cli::arguments_of(server.pid);
-  const auto flag = std::ranges::find(arguments, "--data");
+  const fs::path data = data_argument_of(server.pid);
   std::error_code missing;
-  return arguments.end() - flag >= 2 &&
-         !fs::equivalent(fs::path(*std::next(flag)).parent_path(), folder, missing);
+  return !data.empty() && !fs::equivalent(data.parent_path(), folder, missing);
 }
 
 std::optional<pid_t> DevCluster::relay_pid() const {
@@ -342,8 +346,9 @@ base::Status save_dev_cluster(const DevCluster& cluster) {
   file.close();
   std::error_code error;
   if (file) fs::rename(next, path, error);
-  if (!file || error) return base::Error{"cannot write " + path.string() + ": " +
-                                         (error ? error.message() : std::strerror(errno))};
+  if (!file || error)
+    return base::Error{"cannot write " + path.string() + ": " +
+                       (error ? error.message() : std::strerror(errno))};
   return base::Done{};
 }
 

@@ -28,14 +28,17 @@ constexpr std::string DevAddresses::*kDevProtocols[] = {&DevAddresses::endpoint,
                                                         &DevAddresses::redis};
 std::optional<std::uint16_t> port_of(const std::string& address);
 
+// Returns the value of --data in the command line of a process, or an empty string.
+std::string data_argument_of(pid_t pid);
+
 // Its own addresses are those that clients and the other servers use. The relay has them, if there is one.
 struct DevServer : DevAddresses {
   std::uint64_t node = 0;
-  pid_t pid = 0;              // 0: not started
-  std::uint64_t started = 0;  // as /proc tells it: a recycled pid is not this server
-  bool joined = false;        // by `lockctl dev add`
-  std::string name;           // of its folder and log
-  DevAddresses direct = {};   // where the process listens; no fault affects these
+  pid_t pid = 0;                                   // 0: not started
+  std::uint64_t started = 0;                       // as /proc tells it: a recycled pid is not this server
+  bool joined = false;                             // by `lockctl dev add`
+  std::string name;                                // of its folder and log
+  DevAddresses direct = {};                        // where the process listens; no fault affects these
   std::map<std::string, DevAddresses> named = {};  // the relay's addresses for each named client
   // Its database is open in a process that is not `pid` here, as seen from a container. Not in the file.
   bool is_unmanaged = false;

@@ -79,10 +79,10 @@ Verb dev_verb() {
   return {.name = "dev",
           .about = "Run a local cluster for development and testing",
           .help = kDevHelp,
-          .below = {dev_up_verb(), dev_run_verb(), dev_status_verb(), dev_endpoints_verb(), dev_logs_verb(),
-                    dev_add_verb(), dev_remove_verb(), dev_restart_verb(), dev_kill_verb(), dev_pause_verb(),
-                    dev_resume_verb(), dev_partition_verb(), dev_delay_verb(), dev_heal_verb(),
-                    dev_stop_verb(), dev_down_verb()}};
+          .below = {dev_up_verb(), dev_run_verb(), dev_status_verb(), dev_ls_verb(), dev_endpoints_verb(),
+                    dev_logs_verb(), dev_add_verb(), dev_remove_verb(), dev_restart_verb(), dev_kill_verb(),
+                    dev_pause_verb(), dev_resume_verb(), dev_partition_verb(), dev_delay_verb(),
+                    dev_heal_verb(), dev_stop_verb(), dev_down_verb()}};
 }
 
 }  // namespace lockctl

@@ -11,7 +11,7 @@
 
 namespace lockctl {
 
-// The flag --dir, which all subcommands accept.
+// The flag --dir, which the subcommands for one cluster accept.
 struct DirFlags {
   std::string folder;
 
@@ -35,6 +35,7 @@ std::vector<std::uint64_t> skip_removed_servers(const Global& global, const DevC
 Verb dev_up_verb();
 Verb dev_run_verb();
 Verb dev_status_verb();
+Verb dev_ls_verb();
 Verb dev_endpoints_verb();
 Verb dev_logs_verb();
 Verb dev_add_verb();

@@ -151,7 +151,7 @@ Verb dev_status_verb() {
           .about = "List the servers with their addresses and roles, and the faults",
           .help = kDevStatusHelp,
           .declare = declare<DevStatusFlags>,
-          .aliases = {"list", "ls"}};
+          .aliases = {"list"}};
 }
 
 }  // namespace lockctl

@@ -68,6 +68,10 @@ bool reads_null_device(pid_t pid) {
 
 }  // namespace
 
+std::string link_of_process(pid_t pid, const char* entry) {
+  return link_target(proc_path(pid, entry)).string();
+}
+
 bool is_hidden(pid_t pid) {
   std::error_code error;
   return std::filesystem::read_symlink(proc_path(pid, "cwd"), error).empty() &&

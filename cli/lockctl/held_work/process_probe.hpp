@@ -26,6 +26,8 @@ void await_idle(pid_t pid);
 bool is_shell(pid_t pid);
 // Returns the name that `ps -e` shows.
 std::string command_name_of(pid_t pid);
+// Returns the target of a link below /proc/PID, such as fd/1.
+std::string link_of_process(pid_t pid, const char* entry);
 // Returns the text of /proc/PID/cgroup.
 std::string control_groups_of(pid_t pid);
 bool ignores_signal(pid_t pid, int signal);

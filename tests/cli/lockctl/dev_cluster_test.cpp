@@ -153,6 +153,31 @@ TEST_F(LocalCluster, AListWithAMistakeAffectsNoServer) {
   EXPECT_EQ(does("project", pid), before);
 }
 
+// Prints the clusters below the current directory. Other tests have clusters too.
+constexpr const char* kOwnClusters = R"sh(lockctl -o json dev ls | jq -r --arg here "$(pwd -P)/" '
+    select(.directory | startswith($here)) |
+    "\(.directory | ltrimstr($here)) \(.state) \(.servers) \(.pids | length)"')sh";
+
+TEST_F(LocalCluster, LsShowsRunningClustersUnderTheirPresentDirectories) {
+  does(".", "lockctl dev up --dir project --servers 2 --faults; lockctl dev up --dir other --servers 1");
+  EXPECT_EQ(does(".", kOwnClusters), "other running 1 1\nproject running 2 3\n");
+  does(".", "lockctl dev stop --dir project; lockctl dev pause --dir other all; mv other 'new name'");
+  EXPECT_EQ(does(".", kOwnClusters), "new name running 1 1\n");
+  does(".", R"sh(eval "$(lockctl dev ls | grep -F "$(pwd -P)/" | grep -o 'lockctl dev down .*')")sh");
+  EXPECT_EQ(does(".", kOwnClusters), "");
+}
+
+TEST_F(LocalCluster, LsSaysHowToEndAClusterWhoseDirectoryWasDeleted) {
+  // A paused server cannot notice the loss of its files.
+  does("project", "lockctl dev up --dir . --servers 1; lockctl dev pause 1; rm -r .lockd-dev");
+  EXPECT_EQ(does(".", kOwnClusters), "project orphaned 1 1\n");
+  does("project", "lockctl dev up --dir . --servers 1");
+  EXPECT_EQ(does(".", kOwnClusters), "project running 1 1\nproject orphaned 1 1\n");
+  does(".", R"sh(own() { lockctl dev ls | grep -F "$(pwd -P)/" | grep -o 'kill -KILL .*'; }
+                 eval "$(own)"; while own; do :; done)sh");
+  EXPECT_EQ(does(".", kOwnClusters), "project running 1 1\n");
+}
+
 TEST_F(LocalCluster, SignalsHaveTheirEffectOnReturn) {
   does("project", "lockctl dev up --dir . --servers 1");
   EXPECT_THAT(does("project", "lockctl dev kill 1 --signal TERM; lockctl -o json dev status || :"),

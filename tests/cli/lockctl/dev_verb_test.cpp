@@ -29,7 +29,7 @@ class DevVerb : public testing::Test {
 
 TEST_F(DevVerb, StopKeepsTheDataForTheNextStart) {
   ASSERT_EQ(shell("lockctl dev start --dir . --servers 1; lockctl kv put a kept; lockctl dev stop").code, 0);
-  EXPECT_THAT(shell("lockctl dev ls").out, HasSubstr(" down "));
+  EXPECT_THAT(shell("lockctl dev list").out, HasSubstr(" down "));
   EXPECT_EQ(shell("lockctl dev start >/dev/null; lockctl kv get a").out, "kept");
   EXPECT_THAT(shell("lockctl dev rm 1").err, HasSubstr("it is the last server"));
 }

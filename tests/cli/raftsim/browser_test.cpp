@@ -289,7 +289,7 @@ TEST_P(PageOnADesktop, ShowsTheClocksAsAReplayDoes) {
 TEST_P(PageOnADesktop, OfABenchmarkThroughAFollowerDoesNotDenyTheLeader) {
   shell(R"sh(export LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=
     lockctl dev up --dir . --servers 3
-    follower=$(lockctl dev ls | awk '$4 != "leader" { address = $2 } END { print address }')
+    follower=$(lockctl dev status | awk '$4 != "leader" { address = $2 } END { print address }')
     lockctl bench --endpoints "$follower" --clients 1 --secs 1s --report index.html
     lockctl dev down)sh");
   open_page();

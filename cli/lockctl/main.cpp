@@ -7,6 +7,7 @@
 #include "cli/lockctl/args/command_line.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/history_lines.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/restart.hpp"
 #include "cli/lockctl/process/signals.hpp"
@@ -72,8 +73,10 @@ int main(int argc, char** argv) {
   cli::take_over_process();
   if (lockctl::is_called_as_flock(argv[0])) lockctl::set_message_prefix("flock: ");
   lockctl::resume_after_restart();
+  lockctl::log_call(argc, argv);
   const int code = carry_out(argc, argv);
   if (code == lockctl::kRestart) lockctl::restart(argv);
+  lockctl::log_exit(code);
   lockctl::finish_messages();
   return lockctl::end_process(code);
 }

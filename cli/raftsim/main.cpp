@@ -170,17 +170,47 @@ Removes faults, clients, servers and time for as long as the run violates the sa
 result is a scenario with a fixed schedule instead of seeds. It fails until the bug is fixed, so
 you can keep it as a test in scenarios/regressions. Ctrl-C writes the smallest run found so far.
 
+With --real, a program may follow `--`. raftsim runs until a seed fails, removes and shortens its
+faults, and explains the failure. Real runs vary, so it reports how many of five further runs fail.
+
 Examples:
   # Minimize a failing seed
   raftsim shrink my-scenario.json --seed 4711 -o small.json
 
+  # Find the one fault that breaks your script
+  raftsim shrink --real scenario.json --with chaos --copies 3 -o small.json -- ./worker.sh
+
 Exit codes:
   0    The result was written, and it fails the same way twice
+  2    With --real, the result was written, but it has not failed again
   3    The result is not deterministic
   64   Usage error, a file cannot be read or written, or the run does not fail
   70   Internal error
   130  Interrupted by Ctrl-C (143 for SIGTERM)
 )";
+
+void add_real_options(CLI::App& verb, RunAsked& asked, CLI::Option* real) {
+  verb.add_option("--copies", asked.copies, "Run the program on this many client machines (default: 1)")
+      ->type_name("N")
+      ->check(CLI::Range(1U, sim::kProgramCopiesMax).description(""))
+      ->needs(real);
+  verb.add_option("--check", asked.check,
+                   "Run this shell command after the last copy has exited; the run fails if it does")
+      ->type_name("COMMAND")
+      ->needs(real);
+  verb.add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
+      ->type_name("FILE")
+      ->needs(real);
+  verb.add_option("--released", asked.released, "The lockd 0.7.0 executable, for upgrade scenarios")
+      ->type_name("FILE")
+      ->needs(real);
+  verb.add_option("--until", asked.until, "Heal all faults at this time, such as 20s")
+      ->type_name("DURATION")
+      ->needs(real);
+  verb.add_flag("--allow-unplayed", asked.allow_unplayed,
+                 "Allow a pass even if parts of the scenario cannot run with real processes (NOT RUN)")
+      ->needs(real);
+}
 
 void add_shrink(CLI::App& app, ShrinkAsked& asked, int& code) {
   auto* verb =
@@ -193,8 +223,13 @@ void add_shrink(CLI::App& app, ShrinkAsked& asked, int& code) {
   verb->add_option("-o,--out", asked.out, "Write the reduced scenario to this file")
       ->type_name("FILE")
       ->required();
-  add_time_limit(*verb, asked.budget);
+  verb->add_option("--budget", asked.budget, "Stop after this time (default: 60s, or 2m with --real)")
+      ->type_name("DURATION");
   add_jobs(*verb, asked.jobs);
+  verb->option_defaults()->group("Options for real processes");
+  auto* real = verb->add_flag("--real", asked.real.real,
+                              "Find and shrink a failure with real processes, as those of `run --real`");
+  add_real_options(*verb, asked.real, real->excludes("--swarm"));
   verb->footer(kShrinkFooter);
   verb->callback([&] { code = shrink(asked); });
 }
@@ -253,8 +288,10 @@ values pass, with 1 if all fail, and with 2 if a value is inconclusive or the ve
 both directions. It cannot be combined with --report, --junit, --markdown, --github or --real.
 
 With --real, a program may follow `--`. It finds the cluster in LOCKD_ENDPOINTS, LOCKD_HTTP_URL and
-LOCKD_REDIS_URL, and the run fails if the program does. Each copy has its client number in
-RAFTSIM_CLIENT, and all have one new directory in RAFTSIM_SHARED.
+LOCKD_REDIS_URL. Each copy has its client number in RAFTSIM_CLIENT, and all have one new directory
+in RAFTSIM_SHARED. The run fails if a copy does, or if the work of two copies overlaps under one
+lock; with --check, that command decides about overlaps. One seed is also compared with its
+simulation, and several seeds run side by side.
 
 Ctrl-C or SIGTERM stops the run, prints the results so far and writes all requested files. A second
 signal exits immediately.
@@ -323,12 +360,14 @@ void add_outlets(CLI::App& verb, Outlets& outlets) {
                 "Print GitHub Actions annotations, and append the summary to $GITHUB_STEP_SUMMARY");
 }
 
-// Moves the words after the `--` of `run --real FILE` to `program`, and returns the number of the other
+// Moves the words after the `--` of `run` or `shrink` to `program`, and returns the number of the other
 // arguments. Further scenario files may follow that `--` instead.
 int take_program(int argc, char** argv, std::vector<std::string>& program) {
   const std::vector<std::string> words(argv, argv + argc);
   const auto dashes = std::ranges::find(words, "--");
-  if (argc < 2 || words[1] != "run" || dashes == words.end() || dashes + 1 == words.end()) return argc;
+  if (argc < 2 || (words[1] != "run" && words[1] != "shrink") || dashes == words.end() ||
+      dashes + 1 == words.end())
+    return argc;
   const auto is_scenario = [](const std::string& word) {
     return std::filesystem::path(word).extension() == ".json" || sim::read_scenario(word).ok();
   };
@@ -342,7 +381,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   verb->add_option("FILE", asked.files, kScenarioFiles)->required();
   verb->add_option("--seeds", asked.seeds, "Range of seeds, or one seed (default: the scenario's seeds)")
       ->type_name("A..B");
-  auto* jobs = add_jobs(*verb, asked.jobs);
+  add_jobs(*verb, asked.jobs);
   auto* budget = verb->add_option("--budget", asked.budget,
                                   "Run consecutive seeds in swarm mode for this long, such as 60s, favoring "
                                   "the scenarios that still show new behavior")
@@ -378,32 +417,10 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   verb->option_defaults()->group("Options for real processes");
   auto* real = verb->add_flag("--real", asked.real,
                               "Run the first seed (or --seeds) in real time with real processes on this "
-                              "machine, and compare it with the simulation. Cannot be combined with --jobs, "
-                              "--budget, --swarm, --shard, --report, --junit, --markdown, --github or "
-                              "a --with other than chaos");
-  for (auto* other : {jobs, budget, swarm, shard, verb->get_option("--report"), verb->get_option("--junit"),
-                      verb->get_option("--markdown"), verb->get_option("--github")})
-    real->excludes(other);
-  verb->add_option("--copies", asked.copies, "Run the program on this many client machines (default: 1)")
-      ->type_name("N")
-      ->check(CLI::Range(1U, sim::kProgramCopiesMax).description(""))
-      ->needs(real);
-  verb->add_option("--check", asked.check,
-                   "Run this shell command after the last copy has exited; the run fails if it does")
-      ->type_name("COMMAND")
-      ->needs(real);
-  verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
-      ->type_name("FILE")
-      ->needs(real);
-  verb->add_option("--released", asked.released, "The lockd 0.7.0 executable, for upgrade scenarios")
-      ->type_name("FILE")
-      ->needs(real);
-  verb->add_option("--until", asked.until, "Heal all faults at this time, such as 20s")
-      ->type_name("DURATION")
-      ->needs(real);
-  verb->add_flag("--allow-unplayed", asked.allow_unplayed,
-                 "Allow a pass even if parts of the scenario cannot run with real processes (NOT RUN)")
-      ->needs(real);
+                              "machine. Cannot be combined with --budget, --swarm, --shard or a --with other "
+                              "than chaos");
+  for (auto* other : {budget, swarm, shard}) real->excludes(other);
+  add_real_options(*verb, asked, real);
   verb->footer(kRunFooter);
   verb->callback([&] {
     asked.outlets.aside = asked.json;
@@ -810,7 +827,10 @@ int main(int argc, char** argv) {
 
   refuse_nothing(app);
   try {
-    app.parse(take_program(argc, argv, run_asked.program), argv);
+    app.parse(take_program(argc, argv,
+                           argc > 1 && argv[1] == std::string("shrink") ? shrink_asked.real.program
+                                                                        : run_asked.program),
+              argv);
   } catch (const CLI::Success& asked_for_help) {
     return app.exit(asked_for_help);
   } catch (const CLI::ParseError& error) {

@@ -17,6 +17,7 @@ inline constexpr cli::OutputKind kPageOutput{"a report of raftsim", "<!DOCTYPE h
     kTraceOutput{"a trace", "{\"displayTimeUnit\": "},
     kBinaryHistoryOutput{"a binary history", "\x89raftsim history"},
     kShrunkOutput{"a shrunk scenario", "{", "\"about\": \"Shrunk from "},
+    kRealFailureOutput{"a saved failure", "{", "\"about\": \"The faults of a failed run"},
     kFailureOutput{"a saved failure", "{", "\"schedule\": {"};
 
 class OutputFile : private std::streambuf {

@@ -44,10 +44,10 @@ void print_verdict(const sim::Results& results, bool coverage) {
   const auto cpu_ns = results.load.cpu_ns;
   const auto simulated_s = static_cast<std::uint64_t>(summary.simulated.count()) / 1'000'000'000;
   const auto size =
-      coverage
-          ? sim::short_number(per_second(summary.events, cpu_ns)) + " events/s, " +
-                sim::short_number(per_second(simulated_s, cpu_ns)) + " simulated seconds per CPU-second"
-          : base::format_duration(std::chrono::round<std::chrono::seconds>(summary.simulated)) + " simulated";
+      coverage ? sim::short_number(per_second(summary.events, cpu_ns)) + " events/s, " +
+                     sim::short_number(per_second(simulated_s, cpu_ns)) + " simulated seconds per CPU-second"
+               : base::format_duration(std::chrono::round<std::chrono::seconds>(summary.simulated)) +
+                     (results.scenario.real_arguments ? " with real processes" : " simulated");
   print_out("%-13s %-22s %s; %s\n", name_of(results.verdict()), results.scenario.name.c_str(),
             seeds_line(results).c_str(), size.c_str());
 }

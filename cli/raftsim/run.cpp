@@ -259,12 +259,6 @@ int run(const RunAsked& asked) {
            kUsage;
   Plan plan;
   if (const auto wrong = make_plan(asked, plan)) return *wrong;
-  if (asked.real) {
-    std::vector<sim::Scenario> scenarios;
-    for (auto& results : plan.all) scenarios.push_back(std::move(results.scenario));
-    const int code = run_real(asked, scenarios);
-    return plan.invalid.empty() ? code : kUsage;
-  }
   std::optional<OutputFile> trace;
   if (!asked.trace.empty()) {
     trace.emplace(asked.trace);
@@ -279,7 +273,10 @@ int run(const RunAsked& asked) {
   }
   const Interruption interruption;
   const Gathering how{file ? &*file : nullptr, asked.json, asked.jobs, {}, &interrupted};
-  if (plan.budget) {
+  if (asked.real) {
+    const auto ran = run_real(asked, plan.all, how.file, trace ? &trace->stream() : nullptr);
+    if (!ran) return complain(ran.error()), publish_errors(asked.outlets, {{"", ran.error()}}), kUsage;
+  } else if (plan.budget) {
     run_for(how, asked, plan);
   } else if (const auto wrong = run_all(how, asked, plan)) {
     return *wrong;
@@ -290,7 +287,8 @@ int run(const RunAsked& asked) {
   }
   Totals totals;
   for (const auto& results : plan.all) totals.add(results);
-  if (!asked.json) print_text(totals, shows_coverage(plan.all, asked.outlets.verbose));
+  if (!asked.json && (!asked.real || totals.seeds > 1))
+    print_text(totals, shows_coverage(plan.all, asked.outlets.verbose));
   if (!asked.json && plan.budget) tell_where_time_went(plan.all);
   if (!asked.json && plan.all.front().scenario.swarm)
     print_out(
@@ -302,7 +300,10 @@ int run(const RunAsked& asked) {
   const auto code = plan.invalid.empty() ? code_of(overall_verdict(plan.variation, plan.all)) : kUsage;
   if (const auto published = publish(asked.outlets, plan.all); !published.ok())
     return complain(published.error()), code == kPass ? kInternal : code;
-  if (trace) {
+  if (trace && asked.real) {
+    if (const auto written = trace->flush(); !written)
+      return complain(written.error()), code == kPass ? kInternal : code;
+  } else if (trace) {
     const auto drawn = draw_one(*trace, plan.all);
     if (!drawn.ok()) return complain(drawn.error()), code == kPass ? kInternal : code;
     if (!asked.json) print_out("%s\n", drawn.value().c_str());

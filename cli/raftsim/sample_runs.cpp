@@ -63,6 +63,8 @@ std::string scenario_heading(const sim::Results& results) {
 }  // namespace
 
 std::optional<std::string> unchanged_text(const sim::Scenario& scenario) {
+  // The simulator would draw another run than the one that real processes have had.
+  if (scenario.real_arguments) return std::nullopt;
   const auto now = sim::read_scenario(scenario.file, scenario.varied);
   if (!now.ok() || now->text_digest != scenario.text_digest) return std::nullopt;
   return now->text;

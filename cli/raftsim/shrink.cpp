@@ -15,6 +15,7 @@
 #include "core/base/duration.hpp"
 #include "sim/campaign/report.hpp"
 #include "sim/campaign/workers.hpp"
+#include "sim/real/copy_clients.hpp"
 
 namespace raftsim {
 
@@ -55,7 +56,13 @@ int verify(const std::string& path, const sim::Shrunk& shrunk) {
 int shrink(const ShrinkAsked& asked) {
   const auto scenario = read_variant(asked.file, asked.vary);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
-  if (!scenario->schedule && !asked.seed)
+  if (!asked.real.program.empty() && !asked.real.real)
+    return complain("'" + asked.real.program.front() + "' needs a real cluster; add --real"), kUsage;
+  if (asked.real.program.empty() && real::has_only_copies(scenario.value()))
+    return complain(asked.file +
+                    " has no workload; add one, or name your own program with `--real -- PROGRAM`"),
+           kUsage;
+  if (!scenario->schedule && !asked.seed && !asked.real.real)
     return complain(asked.file + " has no schedule; choose a failing seed with --seed"), kUsage;
   if (scenario->schedule && asked.seed)
     return complain(asked.file + " has a fixed schedule and takes no seed; remove --seed"), kUsage;
@@ -67,8 +74,11 @@ int shrink(const ShrinkAsked& asked) {
     return complain("--out " + asked.out + ": no such directory: " + folder.string()), kUsage;
   if (const auto free = cli::check_replaceable(asked.out, kShrunkOutput); !free)
     return complain(free.error()), kUsage;
-  const auto budget = base::parse_duration(asked.budget);
+  const auto budget = base::parse_duration(!asked.budget.empty() ? asked.budget
+                                           : asked.real.real     ? "2m"
+                                                                 : "60s");
   if (!budget.ok()) return complain("--budget: " + budget.error()), kUsage;
+  if (asked.real.real) return shrink_real(asked, scenario.value(), budget.value());
   sim::ShrinkOptions options;
   options.jobs = asked.jobs ? asked.jobs : sim::processors();
   options.swarm = asked.swarm;

@@ -95,9 +95,12 @@ std::string growth_line(const sim::Growth& growth) {
 }
 
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
-  auto replay = "raftsim replay " + cli::shell_word(scenario.file);
+  auto replay =
+      (scenario.real_arguments ? "raftsim run --real " : "raftsim replay ") + cli::shell_word(scenario.file);
   for (const auto& setting : sim::settings_in(scenario.varied))
     replay += " --vary " + cli::shell_word(setting.text());
+  if (scenario.real_arguments)
+    return replay + (scenario.schedule ? "" : " --seeds " + std::to_string(seed)) + *scenario.real_arguments;
   if (scenario.schedule) return replay;
   std::string with;
   for (const auto& name : scenario.with_option) with += (with.empty() ? " --with " : ",") + name;

@@ -46,8 +46,10 @@ struct RunAsked {
   std::vector<std::string> vary;     // each PATH=A,B,C or PATH=LOW..HIGH
 };
 int run(const RunAsked& asked);
-// Of each scenario its first seed; all, where they were asked for.
-int run_real(RunAsked asked, const std::vector<sim::Scenario>& scenarios);
+// Runs the first seed of each scenario, or those of --seeds, and prints the results. `file` and `trace` may
+// be null.
+base::Status run_real(const RunAsked& asked, std::vector<sim::Results>& all, sim::ResultsFile* file,
+                      std::ostream* trace);
 
 struct ReplayAsked {
   std::string file;
@@ -106,13 +108,15 @@ struct ShrinkAsked {
   std::string file;
   std::optional<std::uint64_t> seed;
   std::string out;
-  std::string budget = "60s";
+  std::string budget;  // empty for the default
   unsigned jobs = 0;  // 0: one a processor
   bool swarm = false;
   sim::Switches with;
   std::vector<std::string> vary;  // each PATH=VALUE
+  RunAsked real;  // Only its options for real processes are set.
 };
 int shrink(const ShrinkAsked& asked);
+int shrink_real(const ShrinkAsked& asked, const sim::Scenario& scenario, base::Duration budget);
 
 struct SweepAsked {
   std::string file;

@@ -67,6 +67,7 @@ Scenario scenario_of(const nlohmann::json& line) {
   scenario.seeds = seeds_of(line.at("seeds"));
   scenario.servers = line.at("machines");
   scenario.swarm = line.at("swarm");
+  if (line.contains("real")) scenario.real_arguments = line.at("real").get<std::string>();
   scenario.ignores_bounds = line.value("no_expect", false);
   scenario.checks.skipped = line.value("skipped", std::vector<std::string>());
   scenario.with_option = line.value("with", Switches());
@@ -197,6 +198,7 @@ void ResultsFile::scenario(const Scenario& scenario) {
                     {"require_per_seed", scenario.require_per_seed}};
   if (!scenario.with_option.empty()) line["with"] = scenario.with_option;
   if (!scenario.varied.empty()) line["vary"] = scenario.varied;
+  if (scenario.real_arguments) line["real"] = *scenario.real_arguments;
   if (scenario.ignores_bounds) line["no_expect"] = true;
   if (!scenario.checks.skipped.empty()) line["skipped"] = scenario.checks.skipped;
   if (scenario.own_seeds != 0) line["own_seeds"] = scenario.own_seeds;

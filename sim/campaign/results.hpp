@@ -4,7 +4,7 @@
 //   {"raftsim_results": 1, "version": …}                    first
 //   {"scenario": NAME, "file", "about", "text", "seeds": [[first, last], …], "machines", "swarm", "require",
 //    "require_per_seed", ["expect_fail"], ["with"], ["limits"],
-//    ["no_expect"], ["skipped"], ["vary"],
+//    ["no_expect"], ["real"], ["skipped"], ["vary"],
 //    ["own_seeds"]}                                         of each scenario, all of them before the first
 //                                                           seed, so that what is missing is known wherever
 //                                                           the file ends. `seeds`: all that were asked for,

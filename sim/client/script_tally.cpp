@@ -41,9 +41,40 @@ void ScriptTally::on_activity(Place place, Time at) {
   activity_[place] = std::max(activity_[place], at);
 }
 
-// The steps of a service may never cease, and they bring no other script nearer to its end.
+void ScriptTally::on_step(Id script, bool is_endless, Time now) {
+  auto& its = scripts_.at(script);
+  its.is_in_endless_step = is_endless;
+  on_activity(its.place, now);
+}
+
+// The work of an endless step may start again and again, which brings no other script nearer to its end.
 void ScriptTally::note_activity(const Script& script, Time now) {
-  if (!script.is_service) on_activity(script.place, now);
+  if (!script.is_in_endless_step || awaits_expiry(script)) on_activity(script.place, now);
+}
+
+bool ScriptTally::Script::is_waiting() const {
+  return !wanted.empty() &&
+         std::ranges::none_of(running, [&](const Work& work) { return work.span.started >= requested; });
+}
+
+bool ScriptTally::awaits_expiry(const Script& script) const {
+  return std::ranges::any_of(script.running, [&](const Work& work) {
+    return work.span.will_expire && work.span.token &&
+           !holds_.end_of(work.span.names.front(), work.span.token);
+  });
+}
+
+bool ScriptTally::is_at_rest(const Script& script) const {
+  if (!script.is_service || awaits_expiry(script)) return false;
+  if (!script.is_waiting()) return script.is_in_endless_step;
+  const auto is_served = [&](const std::string& name) {
+    return std::ranges::any_of(running_, [&](Id other) {
+      return scripts_[other].is_in_endless_step && work_of(other, name) != nullptr;
+    });
+  };
+  const auto is_left = [&](const std::string& name) { return work_that_left(name) != nullptr; };
+  return std::ranges::any_of(script.wanted, is_served) ||
+         (script.is_in_endless_step && std::ranges::none_of(script.wanted, is_left));
 }
 
 Time ScriptTally::last_activity(Place place) const {
@@ -66,6 +97,15 @@ Time ScriptTally::runs_from(Place place, Time at) const {
        pause != its->second.end() && pause->from <= at; ++pause)
     at = pause->until;
   return at;
+}
+
+Duration ScriptTally::paused_time(Place place, Time from, Time until) const {
+  const auto its = pauses_.find(place);
+  Duration sum(0);
+  if (its == pauses_.end()) return sum;
+  for (const auto& pause : its->second)
+    sum += std::max(Duration(0), std::min(pause.until, until) - std::max(pause.from, from));
+  return sum;
 }
 
 Time ScriptTally::paused_since(Place place, Time time, Time fallback) const {
@@ -198,8 +238,7 @@ bool ScriptTally::has_running_lease(const Death& death) const {
 bool ScriptTally::is_wanted(const std::string& name) const {
   return std::ranges::any_of(running_, [&](Id script) {
     const auto& its = scripts_[script];
-    const auto is_of_request = [&](const Work& work) { return work.span.started >= its.requested; };
-    return std::ranges::count(its.wanted, name) > 0 && std::ranges::none_of(its.running, is_of_request);
+    return std::ranges::count(its.wanted, name) > 0 && its.is_waiting();
   });
 }
 
@@ -219,11 +258,16 @@ bool ScriptTally::has_service() const {
   return std::ranges::any_of(running_, [&](Id script) { return scripts_[script].is_service; });
 }
 
+bool ScriptTally::has_unfinished(Place place) const {
+  return std::ranges::any_of(
+      running_, [&](Id script) { return scripts_[script].place == place && !is_at_rest(scripts_[script]); });
+}
+
 std::vector<ScriptTally::Unfinished> ScriptTally::unfinished() const {
   std::vector<Unfinished> all;
   for (const auto script : running_) {
     const auto& its = scripts_[script];
-    if (!its.is_service) all.push_back({its.place, *its.line, its.wanted, its.requested});
+    if (!is_at_rest(its)) all.push_back({its.place, *its.line, its.wanted, its.requested});
   }
   return all;
 }
@@ -258,10 +302,11 @@ void ScriptTally::add_takeover(Measured& measured, const Death& death, bool is_d
 void ScriptTally::add_figures(Measured& measured, Time now) const {
   std::set<JobTally::Job> undecided;
   for (const auto& script : scripts_) {
-    const auto end = script.end.value_or(script.is_service ? kScriptRunning : kScriptUnfinished);
+    const bool rests = !script.end && is_at_rest(script);
+    const auto end = script.end.value_or(rests ? kScriptRunning : kScriptUnfinished);
     measured.add_count(exit_key({*script.line, end}), {script.place, script.ended});
     undecided.insert(script.jobs.begin(), script.jobs.end());
-    if (script.end || script.is_service) continue;
+    if (script.end || rests) continue;
     for (const char* figure : {kExitCodes, "leases_lost", "commands_killed", "jobs_doubled", "jobs_missed"})
       measured.cut_off.try_emplace(
           figure, CutOff{{script.place, script.ended}, "started a command that had not exited"});

@@ -26,7 +26,7 @@ class ScriptTally {
     std::function<std::optional<Time>()> ended_at = {};
     std::optional<JobTally::Run> job = {};
   };
-  // A script that is meant to exit, and has not.
+  // A script that has neither exited nor come to rest.
   struct Unfinished {
     Place place;
     std::string line;
@@ -38,8 +38,9 @@ class ScriptTally {
   const HoldLog& holds() const { return holds_; }
   JobTally& jobs() { return jobs_; }
 
-  // A service is not meant to exit.
+  // A service has a step that is not meant to end.
   Id on_start(Place place, const std::string& line, bool is_service, Time now);
+  void on_step(Id script, bool is_endless, Time now);
   // `has_succeeded` concerns the work that ends with the script.
   void on_exit(Id script, int code, bool has_succeeded, Time now);
   // The machine has crashed, or will never resume.
@@ -52,6 +53,8 @@ class ScriptTally {
   void on_resume(Place place, Time now);
   // Returns the first time from `at` on at which the machine is not paused, or Time::max().
   Time runs_from(Place place, Time at) const;
+  // Returns for how long the machine was paused between these times.
+  Duration paused_time(Place place, Time from, Time until) const;
 
   // A line that starts again and again requests all of these names.
   void add_recurring(const std::vector<std::string>& names) { recurring_.insert(names.begin(), names.end()); }
@@ -84,6 +87,7 @@ class ScriptTally {
   // Returns true if a dead holder's lease has not ended, or a script waits to replace that holder.
   bool awaits_takeover() const;
   bool has_service() const;
+  bool has_unfinished(Place place) const;
   std::vector<Unfinished> unfinished() const;
   Time last_activity(Place place) const;
   bool has_started(const std::string& line) const { return lines_.contains(line); }
@@ -107,6 +111,9 @@ class ScriptTally {
     std::vector<std::string> wanted = {};
     Time requested = {};
     std::set<JobTally::Job> jobs = {};
+    bool is_in_endless_step = false;
+
+    bool is_waiting() const;
   };
   struct Pause {
     Time from, until = Time::max();
@@ -119,6 +126,9 @@ class ScriptTally {
   };
 
   void end(Id script, std::string how, Time now);
+  bool awaits_expiry(const Script& script) const;
+  // Returns true for a service that will stay as it is: at its endless work, or as the standby of such work.
+  bool is_at_rest(const Script& script) const;
   void note_activity(const Script& script, Time now);
   // Returns the start of a pause of the machine that has not ended by `time`, or else `fallback`.
   Time paused_since(Place place, Time time, Time fallback) const;

@@ -2,7 +2,6 @@
 
 #include <limits>
 #include <optional>
-#include <set>
 #include <utility>
 
 namespace sim {
@@ -16,21 +15,33 @@ WorkOverlap overlap_of(const std::string& name, const WorkSpan& earlier, const W
   return {name, earlier, later, end && end->last_grant < second};
 }
 
+// Two machines that each call `acquire` mean to exclude each other, although one owner gives them one hold.
+bool is_same_work(const WorkSpan& one, const WorkSpan& other) {
+  return one.token && one.token == other.token &&
+         (one.place == other.place || !one.is_detached || !other.is_detached);
+}
+
 // Returns true if the overlap needs no fault of the servers.
 bool is_explained(const WorkOverlap& overlap) {
-  return overlap.had_hold_ended || !overlap.culprit().token;
+  return overlap.had_hold_ended || !overlap.culprit().token || overlap.earlier.token == overlap.later.token;
 }
 
 // Of the users of a full semaphore, the one to blame is one without a hold.
-std::optional<WorkOverlap> find_overlap(const std::string& name, std::vector<const WorkSpan*> open,
+std::optional<WorkOverlap> find_overlap(const std::string& name, const std::vector<const WorkSpan*>& earlier,
                                         const WorkSpan& later, const HoldLog& holds) {
   const auto slots_of = [&](const WorkSpan& span) {
     const auto slots = span.slots.find(name);
     return slots != span.slots.end() ? slots->second : std::numeric_limits<std::uint32_t>::max();
   };
-  std::set<lock::Token> tokens{later.token};
-  std::erase_if(open,
-                [&](const WorkSpan* other) { return other->token && !tokens.insert(other->token).second; });
+  std::multimap<lock::Token, const WorkSpan*> counted{{later.token, &later}};
+  std::vector<const WorkSpan*> open;
+  for (const auto* other : earlier) {
+    const auto [first, last] = counted.equal_range(other->token);
+    if (std::any_of(first, last, [&](const auto& one) { return is_same_work(*one.second, *other); }))
+      continue;
+    if (other->token) counted.emplace(other->token, other);
+    open.push_back(other);
+  }
   auto slots = slots_of(later);
   for (const auto* other : open) slots = std::min(slots, slots_of(*other));
   if (open.size() < slots) return std::nullopt;

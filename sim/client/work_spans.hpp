@@ -18,14 +18,17 @@ struct WorkSpan {
   bool is_guarded = true;                           // lockctl stops the work before its hold ends.
   bool is_detached = false;                         // The hold may outlast the script.
   bool has_lease = true;                            // The hold ends by itself.
-  std::string failure = {};  // Without a token, this continues "its acquire", as in "had exited with 124".
+  bool will_expire = false;                         // The hold does so even if its script continues.
+  bool was_released = false;                        // It has no token since the release of another name.
+  std::string call = {};  // that has requested the lock, such as "lockctl acquire -n a"
+  int code = 0;           // of that call, if it got no token
   Place place = kNobody;
   Time started = {}, ended = {};
 
   bool has(const std::string& name) const { return std::ranges::count(names, name) > 0; }
 };
 
-// Two pieces of work that share no hold, under a name that had no free slot for the later one.
+// Two pieces of work under a name that had no free slot for the later one.
 struct WorkOverlap {
   std::string name;
   WorkSpan earlier, later;  // by their starts

@@ -41,7 +41,8 @@ inline constexpr std::array kFigures{
            "Jobs whose command succeeded again, because an earlier success was not recorded."},
     Figure{"jobs_missed", "jobs missed", FigureKind::count,
            "Times of `cron`, or periods of a job, within the timeline for which no work succeeded. Work "
-           "that starts more than a minute early does not count. For `scheduled`, the timeline must have a whole period."},
+           "that starts more than a minute early does not count. For `scheduled`, the timeline must have a "
+           "whole period."},
     Figure{
         kOverlaps, "overlaps", FigureKind::count,
         "Starts of work under an exclusive lock while other work still runs under it, or under a semaphore "

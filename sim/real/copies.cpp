@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "core/holder/exit_code.hpp"
 #include "net/relay/socket_owners.hpp"
 #include "sim/real/copy_clients.hpp"
 #include "sim/real/fault_report.hpp"
@@ -12,8 +13,14 @@
 namespace real {
 
 Copies::Copies(boost::asio::io_context& io, sim::RunContext& run, sim::WorkLog& work,
-               const UserProgram& program, const CallRecords& records, std::string folder)
-    : io_(io), run_(run), work_(work), program_(program), records_(records), folder_(std::move(folder)) {}
+               const UserProgram& program, const CallRecords& records, CopyChecks& checks, std::string folder)
+    : io_(io),
+      run_(run),
+      work_(work),
+      program_(program),
+      records_(records),
+      checks_(checks),
+      folder_(std::move(folder)) {}
 
 Copies::~Copies() {
   abandon();
@@ -29,6 +36,7 @@ void Copies::start(std::map<std::string, std::string> addresses) {
   variables_ = std::move(addresses);
   // A configuration file may name another cluster.
   variables_["LOCKCTL_CONFIG"] = "none";
+  variables_["RAFTSIM_CALLS"] = checks_.log_path();
   variables_["RAFTSIM_COPIES"] = std::to_string(places.size());
   std::filesystem::create_directory(variables_["RAFTSIM_SHARED"] = folder_ + "/shared");
   for (const auto place : places) {
@@ -42,7 +50,7 @@ void Copies::start(std::map<std::string, std::string> addresses) {
 }
 
 void Copies::abandon() {
-  for (const auto place : unfinished()) crash(place);
+  for (const auto place : unfinished()) kill(place, /*is_fault=*/false);
   machines_.clear();
 }
 
@@ -58,23 +66,31 @@ void Copies::launch(sim::Place place, Machine& machine) {
   variables["LOCKD_HISTORY"] = records_.file_of(place);
   if (place != place_of_check()) work_.begin(place, run_.queue.now());
   const auto prefix = machine.name.empty() ? "" : machine.name + ": ";
-  const Process::Handlers handlers{[this, prefix](const std::string& line) { program_.print(prefix + line); },
-                                   [&machine](const Exit& exit) { machine.exit = exit; },
+  const auto on_line = [this, prefix, &machine](const std::string& line) {
+    constexpr std::size_t kLinesMax = 5, kLineBytesMax = 200;
+    if (program_.print) return program_.print(prefix + line);
+    machine.last_lines.push_back("it printed: " + line.substr(0, kLineBytesMax));
+    if (machine.last_lines.size() > kLinesMax) machine.last_lines.pop_front();
+  };
+  const Process::Handlers handlers{on_line, [&machine](const Exit& exit) { machine.exit = exit; },
                                    /*ends_with_output=*/false};
   machine.process =
       std::make_unique<Process>(io_, machine.arguments, variables, machine.mark + ".log", handlers);
 }
 
 // A copy that has exited just before keeps its result.
-void Copies::crash(sim::Place place) {
+void Copies::kill(sim::Place place, bool is_fault) {
   const auto found = machines_.find(place);
   if (found == machines_.end()) return;
   auto& machine = found->second;
   machine.awaits_resume = false;
   if (!machine.process) return;
   const bool has_exited = machine.process->has_exited();
+  checks_.update();
   kill_marked(machine.mark);
-  if (!has_exited) machine.process.reset();
+  if (has_exited) return;
+  machine.process.reset();
+  if (is_fault) checks_.on_copy_end(place, "has crashed");
 }
 
 void Copies::restart(sim::Place place) {
@@ -94,13 +110,20 @@ void Copies::set_paused(sim::Place place, bool is_paused) {
 }
 
 std::optional<sim::Violation> Copies::reap(sim::Time now) {
+  constexpr sim::Duration kTimeForLeftovers = std::chrono::seconds(5);
   for (const auto place : unfinished()) {
     auto& machine = machines_.at(place);
     if (!machine.process || !machine.process->has_exited()) continue;
+    if (!machine.exited_at) {
+      machine.exited_at = now;
+      work_.end(place, run_.queue.now());
+      if (place != place_of_check()) checks_.on_copy_end(place, "has exited");
+    }
+    const auto exited_at = *machine.exited_at;
+    if (now < exited_at + kTimeForLeftovers && has_marked(machine.mark)) continue;
     kill_marked(machine.mark);
     machine.process->finish();
-    auto failure = failure_of(place, machine, now);
-    work_.end(place, run_.queue.now());
+    auto failure = failure_of(place, machine, exited_at);
     machines_.erase(place);
     if (failure) return failure;
   }
@@ -117,8 +140,12 @@ std::optional<sim::Violation> Copies::failure_of(sim::Place place, const Machine
   const auto ended = subject + " ended with " + exit.text;
   run_.trace.line(now, ended);
   if (exit.code == 0) return std::nullopt;
-  if (!is_check || (exit.code != kNotExecutable && exit.code != kNotFound))
-    return sim::Violation{"program", ended + " at " + rounded_time(now)};
+  sim::Violation violation{
+      "program", ended + " at " + rounded_time(now), {machine.last_lines.begin(), machine.last_lines.end()}};
+  if (!is_check && exit.code >= holder::kUnknownOutcome && exit.code <= holder::kFailed)
+    violation.lines.emplace_back(
+        "lockctl uses that code; if a copy may give up during a fault, let it exit with 0");
+  if (!is_check || (exit.code != kNotExecutable && exit.code != kNotFound)) return violation;
   run_.status.set_inconclusive(ended + ", so it could not be run; correct --check");
   return std::nullopt;
 }

@@ -28,10 +28,11 @@ std::int64_t draw_fault_millis(base::Random& random) {
 }
 
 void draw_action(nlohmann::ordered_json& step, const std::string& target, std::int64_t millis,
-                 base::Random& random) {
+                 bool pauses_clients, base::Random& random) {
   const bool is_client = target.find("client") != std::string::npos;
-  const std::string action = any_of(
+  std::string action = any_of(
       random, {"crash", "partition", "partition", "pause", "pause", "suspend", "delay", "reset_connections"});
+  if ((action == "pause" || action == "suspend") && is_client && !pauses_clients) action = "partition";
   step["do"] = action;
   step["select"] = target;
   if (action != "reset_connections") step["for"] = millis_text(millis);
@@ -43,19 +44,20 @@ void draw_action(nlohmann::ordered_json& step, const std::string& target, std::i
 }
 
 // A fault may begin in the second half of the one before it. Every few grants, one is aimed at the holder.
-void add_invented_steps(nlohmann::ordered_json& timeline, std::int64_t length, base::Random& random) {
+void add_invented_steps(nlohmann::ordered_json& timeline, std::int64_t length, bool pauses_clients,
+                        base::Random& random) {
   for (auto at = random.between(100, 1000); at < length;) {
     const auto millis = std::min(draw_fault_millis(random), length - at);
     nlohmann::ordered_json step = {{"at", millis_text(at)}};
     const auto* target = any_of(
         random, {"leader", "leader", "one", "majority", "all", "client:any", "client:any", "client:any"});
-    draw_action(step, target, millis, random);
+    draw_action(step, target, millis, pauses_clients, random);
     timeline.push_back(std::move(step));
     at += millis / 2 + random.between(0, millis + 2000);
   }
   for (const auto latest : {3, 10, 100}) {
     nlohmann::ordered_json step = {{"when", {{"event", "lock_granted"}, {"nth", random.between(1, latest)}}}};
-    draw_action(step, "event.client", draw_fault_millis(random), random);
+    draw_action(step, "event.client", draw_fault_millis(random), pauses_clients, random);
     timeline.push_back(std::move(step));
   }
   timeline.push_back({{"at", millis_text(length)}, {"do", "heal"}});
@@ -63,7 +65,8 @@ void add_invented_steps(nlohmann::ordered_json& timeline, std::int64_t length, b
 
 }  // namespace
 
-base::Result<sim::Scenario> with_invented_faults(const sim::Scenario& scenario, std::uint64_t seed) {
+base::Result<sim::Scenario> with_invented_faults(const sim::Scenario& scenario, std::uint64_t seed,
+                                                 bool pauses_clients) {
   auto doc = bounded_json::parse_ordered(scenario.text, bounded_json::kOwnValuesMax).value();
   auto timeline = nlohmann::ordered_json::array();
   for (std::size_t i = 0; i < doc["timeline"].size(); ++i) {
@@ -74,7 +77,7 @@ base::Result<sim::Scenario> with_invented_faults(const sim::Scenario& scenario, 
   const auto written = scenario.timeline_ends() / std::chrono::milliseconds(1);
   const auto length = std::clamp<std::int64_t>(written, kInventedMillisMin, kInventedMillisMax);
   base::Random random(seed, "real chaos");
-  add_invented_steps(timeline, length, random);
+  add_invented_steps(timeline, length, pauses_clients, random);
   doc["timeline"] = std::move(timeline);
   // The clients get time to finish after the last fault.
   doc["limits"]["sim"] = millis_text(length + scenario.sim_limit / std::chrono::milliseconds(1));

@@ -11,6 +11,7 @@
 namespace real {
 
 // Returns the scenario with these faults in place of its own. It keeps the operator's steps.
-base::Result<sim::Scenario> with_invented_faults(const sim::Scenario& scenario, std::uint64_t seed);
+base::Result<sim::Scenario> with_invented_faults(const sim::Scenario& scenario, std::uint64_t seed,
+                                                 bool pauses_clients);
 
 }  // namespace real

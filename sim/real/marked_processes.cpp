@@ -51,6 +51,17 @@ std::set<pid_t> marked_processes(const std::string& machine) {
 
 }  // namespace
 
+bool is_process_alive(pid_t process) {
+  std::string status;
+  std::getline(std::ifstream("/proc/" + std::to_string(process) + "/stat"), status);
+  const auto name_end = status.rfind(") ");
+  return name_end != std::string::npos && !status.substr(name_end).starts_with(") Z");
+}
+
+bool has_marked(const std::string& machine) {
+  return !marked_processes(machine).empty();
+}
+
 bool has_socket(const std::string& machine, std::uint64_t inode) {
   return std::ranges::any_of(marked_processes(machine), [&](pid_t process) {
     return std::ranges::count(net::sockets_of(process), inode) > 0;

@@ -11,6 +11,9 @@ namespace real {
 
 inline constexpr const char* kMachineVariable = "RAFTSIM_MACHINE";
 
+// A zombie counts as ended.
+bool is_process_alive(pid_t process);
+bool has_marked(const std::string& machine);
 // Returns true if one of them has this socket open.
 bool has_socket(const std::string& machine, std::uint64_t inode);
 // Sends SIGSTOP to all of them, and returns them.

@@ -183,7 +183,8 @@ void look_at_scripts(const sim::Scenario& scenario, bool skewed, List& list) {
 bool is_measured(const sim::Scenario& scenario, const sim::Bound& bound) {
   if (bound.exits || sim::exit_of_key(bound.name)) return true;
   if (sim::find_figure(bound.name) != nullptr) {
-    if (has_only_copies(scenario)) return bound.name == "locks_granted" || bound.name == "leases_lost";
+    if (has_only_copies(scenario))
+      return bound.name == "locks_granted" || bound.name == "leases_lost" || bound.name == sim::kOverlaps;
     return bound.name != "longest_unanswered" || !scenario.has_scripts();
   }
   // The other counters of clients come from replies that only lockctl sees.
@@ -293,8 +294,6 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
       list.never("expect." + bound.name, "cannot be measured from outside the process");
   }
   look_at_scripts(scenario, skewed, list);
-  if (!copy_places(scenario).empty() && scenario.checks.overlap)
-    list.otherwise("overlap", "the work of your program is not visible; test its outcome with --check");
   if (!scenario.with.empty())
     list.never("with", "of the switches, only chaos by itself applies to real processes");
   if (scenario.cpu.takes_time()) list.never("cluster.cpu", "cannot set the speed of the real CPU");

@@ -10,6 +10,7 @@
 #include "sim/real/copy_clients.hpp"
 #include "sim/real/fault_checks.hpp"
 #include "sim/real/process_cluster.hpp"
+#include "sim/real/saved_faults.hpp"
 #include "sim/real/unsupported.hpp"
 #include "sim/world/checks/convergence.hpp"
 #include "sim/world/checks/expected_figures.hpp"
@@ -41,10 +42,11 @@ class World {
  public:
   World(const sim::Scenario& scenario, std::uint64_t seed, const Options& options);
 
-  sim::RunResult run();
+  RealResult run();
 
  private:
   Time now() const { return std::max(net::now() - began_, run_.queue.now()); }
+  bool has_program() const { return !options_.program.arguments.empty(); }
   void start();
   void await_wall_clock();
   void play();
@@ -90,8 +92,9 @@ class World {
   ProcessCluster cluster_;
   sim::Faults faults_;
   sim::Convergence convergence_;
-  std::vector<sim::Deed> applied_faults_;
+  AppliedFaults applied_;
   FaultChecks fault_checks_;
+  CopyChecks copy_checks_;
   // They wait until the queue has the real time, from which the `for` of a step that they trigger must count.
   std::vector<sim::Happening> happenings_;
   // These are destroyed first, while their processes still run.
@@ -135,10 +138,11 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                     .can_decide = [] { return true; },
                     .has_majority = [this] { return sim::has_majority(monitor_.membership(), health()); }}),
       fault_checks_(scenario.machines(), scenario.clients, view_of_faults()),
+      copy_checks_(run_, surroundings_.scripts, options.folder, !options.program.check.empty()),
       processes_(io_, run_, network_, records_, options.programs.lockctl, options.folder,
                  [this] { return now(); }),
-      copies_(io_, run_, surroundings_.work, options.program, records_, options.folder) {
-  faults_.record(&applied_faults_);
+      copies_(io_, run_, surroundings_.work, options.program, records_, copy_checks_, options.folder) {
+  faults_.record(&applied_.faults);
   surroundings_.shells = &processes_;
   sim::observe_clients(run_, surroundings_);
   if (!options.program.arguments.empty()) servers_.serve_http_and_redis(network_);
@@ -186,7 +190,7 @@ void World::guarded(const std::function<void()>& part, sim::RunResult& result) {
   }
 }
 
-sim::RunResult World::run() {
+RealResult World::run() {
   sim::RunResult result;
   guarded([this] { start(), play(), check_outcome(), finish(); }, result);
   add_figures(result);
@@ -198,7 +202,12 @@ sim::RunResult World::run() {
   result.violation = result.is_error ? std::nullopt : run_.status.violation();
   result.inconclusive = run_.status.inconclusive();
   result.keys = std::move(surroundings_.keys);
-  return result;
+  if (!result.violation) return {std::move(result)};
+  if (has_program())
+    copy_checks_.explain(*result.violation, applied_.faults, monitor_.external_holds().lost_leases());
+  auto work = surroundings_.scripts.spans(now());
+  std::ranges::copy(copy_checks_.work(), std::back_inserter(work));
+  return {std::move(result), scenario_of(run_.scenario, seed_, applied_, work)};
 }
 
 // They come after the figures, which they must not change.
@@ -224,9 +233,10 @@ void World::turn() {
   wait(happenings_.empty() ? timeout : sim::Duration(0));
   if (const auto limit = run_.scenario.wall_limit; limit && now() > *limit && is_running())
     run_.status.set_inconclusive("the run exceeded limits.wall of " + base::format_duration(*limit));
+  if (has_program()) copy_checks_.update();
   auto failure = copies_.reap(now());
-  if (failure)
-    failure->lines = describe_faults(run_.scenario, applied_faults_, monitor_.external_holds().lost_leases());
+  // An overlap explains more than an exit code.
+  if (has_program()) copy_checks_.check(faults_.any_in_force(), /*is_final=*/failure.has_value());
   report(std::move(failure));
   queue.push(now(), {.kind = EventKind::client_wake});
   while (!queue.empty() && queue.next() <= now() && is_running()) handle(queue.pop());
@@ -268,7 +278,8 @@ bool World::has_ended() {
 }
 
 void World::check_outcome() {
-  if (!is_running() || options_.program.arguments.empty()) return;
+  if (is_running() && has_program()) copy_checks_.check(/*has_faults=*/true, /*is_final=*/true);
+  if (!is_running() || !has_program()) return;
   if (copies_.unfinished() == copy_places(run_.scenario)) {
     return run_.status.set_inconclusive(
         "no copy of the program has finished; give the fault an end with 'for', or a step 'heal'");
@@ -287,15 +298,15 @@ void World::check_outcome() {
 void World::start() {
   for (Place place = 0; place < run_.scenario.servers; ++place) servers_.start(place);
   const auto deadline = net::now() + kStartTimeout;
-  const bool has_program = !options_.program.arguments.empty();
-  while ((monitor_.serving() < run_.scenario.servers || (has_program && !monitor_.leader())) &&
+  while ((monitor_.serving() < run_.scenario.servers || (has_program() && !monitor_.leader())) &&
          is_running()) {
     if (net::now() > deadline) run_.status.set_inconclusive("the servers did not start within 20 s");
     wait(kPollInterval);
   }
   await_wall_clock();
   began_ = net::now();
-  if (has_program && is_running()) copies_.start(servers_.client_variables());
+  copy_checks_.start(began_);
+  if (has_program() && is_running()) copies_.start(servers_.client_variables());
   clients_.start();
   faults_.start();
   run_.queue.push(run_.scenario.timeline_ends(), {.kind = EventKind::phase});
@@ -335,7 +346,9 @@ void World::wait(sim::Duration timeout) {
 void World::handle(sim::Event event) {
   if (event.actor == sim::kNobody) {
     fault_checks_.observe(now());
+    const auto leader = monitor_.leader();
     handle_global(event);
+    applied_.leaders.resize(applied_.faults.size(), leader);
     fault_checks_.observe(now());
     if (faults_.any_in_force()) surroundings_.experience.on_fault(run_.queue.now());
   } else {
@@ -422,7 +435,7 @@ void World::check_recorded_calls() {
            std::ranges::any_of(
                fault.cut, [&](const auto& link) { return is_client(link.first) || is_client(link.second); });
   };
-  if (network_.has_connected(sim::kNobody) && std::ranges::any_of(applied_faults_, hits_client) &&
+  if (network_.has_connected(sim::kNobody) && std::ranges::any_of(applied_.faults, hits_client) &&
       is_running()) {
     run_.status.set_inconclusive(
         "a process that belongs to no client has used the cluster, so it escaped the faults; start it as a "
@@ -431,6 +444,10 @@ void World::check_recorded_calls() {
   auto checked = records_.check(!network_.has_other_protocols() && history_.text().empty() &&
                                 !monitor_.external_holds().has_unrecorded_grants());
   recorded_calls_ = checked.calls;
+  if (checked.calls > 0 && has_only_copies(scenario) && options_.program.check.empty() &&
+      !copy_checks_.has_calls())
+    unjudged_.emplace_back(
+        "the program's lockctl has not reported its work; use the one of this release, or add --check");
   report(std::move(checked.violation));
   if (checked.inconclusive && is_running()) run_.status.set_inconclusive(*checked.inconclusive);
 }
@@ -438,6 +455,11 @@ void World::check_recorded_calls() {
 void World::add_figures(sim::RunResult& result) {
   auto& scenario = run_.scenario;
   auto measured = sim::measure_clients(run_, surroundings_);
+  if (has_program()) {
+    measured.values[sim::kOverlaps] = 0;
+    for (const auto& overlap : copy_checks_.overlaps())
+      measured.add_count(sim::kOverlaps, {overlap.later.place, overlap.later.started});
+  }
   std::erase_if(measured.values, [&](const auto& value) {
     return !is_measured(scenario, {value.first, {}, {}});
   });
@@ -500,7 +522,7 @@ void World::review_steps(sim::RunResult& result) {
 
 }  // namespace
 
-sim::RunResult run_seed(const sim::Scenario& scenario, std::uint64_t seed, const Options& options) {
+RealResult run_seed(const sim::Scenario& scenario, std::uint64_t seed, const Options& options) {
   return World(scenario, seed, options).run();
 }
 

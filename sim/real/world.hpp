@@ -21,7 +21,12 @@ struct Options {
   UserProgram program = {};                                 // It runs on each external client.
 };
 
+struct RealResult {
+  sim::RunResult outcome;
+  std::string failure = {};  // After a violation, this is a scenario with the faults that the run has had.
+};
+
 // The result is an error if a fault has not held. Throws if the machine refuses a port, a process or a file.
-sim::RunResult run_seed(const sim::Scenario& scenario, std::uint64_t seed, const Options& options);
+RealResult run_seed(const sim::Scenario& scenario, std::uint64_t seed, const Options& options);
 
 }  // namespace real

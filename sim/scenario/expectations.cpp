@@ -101,7 +101,7 @@ void warn_of_bounds(const Scenario& scenario, std::vector<std::string>& warnings
   const std::map<std::string, std::vector<std::string>> programs{
       {"commands_killed", {"run", "elect", "once", "upload_once", "scheduled", kCommandProgram}},
       {"jobs_doubled", {"once", "upload_once", "scheduled", kCommandProgram}},
-      {kOverlaps, {kCommandProgram}},
+      {kOverlaps, {kCommandProgram, kExternalProgram}},
       {"jobs_missed", {"scheduled", kCommandProgram}}};
   for (const auto& bound : scenario.bounds) {
     const auto needed = programs.find(bound.name);
@@ -208,12 +208,12 @@ Type expect_type() {
       {kExitCodes, exit_bound,
        "The exit codes that the command lines may have, such as `[0, 124]`, or the number of exits for each "
        "code, such as `{\"122\": 0}`. As `workload[0].exit_codes`, it concerns that entry's line alone."});
-  keys.push_back({"fail",
-                  choice({"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
-                          "each_once", "converge_within", "progress", "availability_min", "store_recovered",
-                          "commands", "core_check", "access", "redis", "harm_explained", "overlap",
-                          "stuck_command", "final_requests"}),
-                  "At least one seed must violate this check, and no seed may violate another."});
+  keys.push_back(
+      {"fail",
+       choice({"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store", "each_once",
+               "converge_within", "progress", "availability_min", "store_recovered", "commands", "core_check",
+               "access", "redis", "harm_explained", "overlap", "stuck_command", "final_requests"}),
+       "At least one seed must violate this check, and no seed may violate another."});
   const auto limits = object(std::move(keys))
                           .with("additionalProperties", count_bound)
                           .with(R"(^workload\[[0-9]+\]\.exit_codes$)", exit_bound)

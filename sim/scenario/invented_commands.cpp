@@ -71,14 +71,16 @@ class LineBuilder {
 
   // All such lines share one owner, so they re-acquire each other's holds.
   void add_owner() {
+    const auto owner = " --owner chaos-" + std::to_string(random_.below(1'000'000'000));
+    const bool nests_run = random_.below(2) == 0;
     add_lockctl();
-    line_ += " acquire --owner chaos";
+    line_ += " acquire" + owner;
     add_lease_and_wait();
-    line_ += " chaos/lock || exit; lockctl";
-    add({" acquire --owner chaos -t 2s -n chaos/lock &&", " run --owner chaos -t 2s -w 1s chaos/lock --"});
+    line_ += " chaos/lock || exit; lockctl" + (nests_run ? " run" + owner + " -t 2s -w 1s chaos/lock --"
+                                                         : " acquire" + owner + " -t 2s -n chaos/lock &&");
     add_work();
     add_status_calls();
-    line_ += "; lockctl release --owner chaos chaos/lock";
+    line_ += "; lockctl release" + owner + " chaos/lock";
   }
 
   void add_once() {

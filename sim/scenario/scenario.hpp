@@ -245,6 +245,8 @@ struct Scenario {
   std::vector<Bound> bounds;          // of `expect`
   bool ignores_bounds = false;        // --no-expect
   std::vector<std::string> warnings;  // about settings that do not do what they seem to
+  // With --real, these arguments follow the file and the seed in the command that repeats a run.
+  std::optional<std::string> real_arguments;
   std::string varied;                 // the settings_lines() of --vary, which has changed the text
 
   std::uint32_t machines() const { return servers + joiners; }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the examples of docs/ci.md, and the GitHub Action in a container job.
+# Runs the examples of docs/ci.md and docs/simulator.md, and the GitHub Action in a container job.
 #
 #   tests/ci/systems.sh
 #
@@ -8,7 +8,7 @@
 set -euo pipefail
 test_name=ci-systems
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
-require ci-systems lockd lockctl node act actionlint groovy git ip unshare
+require ci-systems lockd lockctl raftsim node act actionlint groovy git ip unshare
 isolated=(unshare --net)
 [ "$(id -u)" = 0 ] || isolated+=(--map-root-user)
 "${isolated[@]}" unshare --pid --fork --mount-proc true || die 77 "cannot create namespaces"

@@ -39,23 +39,29 @@ function newRepository() {
   return {directory, finish: (name, code = 0) => writeFileSync(`${directory}/${name}.code`, String(code))};
 }
 
+function commitAll(directory) {
+  return succeeds(start("sh", ["-ec", `git init -q; git remote add origin https://github.com/acme/shop
+    git add .; git -c user.name=test -c user.email=test@example.invalid commit -qm test`], {cwd: directory}));
+}
+
 async function gitRepository() {
   const repository = newRepository();
-  await succeeds(start("sh", ["-ec", `git init -q; git remote add origin https://github.com/acme/shop
-    git add .; git -c user.name=test -c user.email=test@example.invalid commit -qm test`],
-  {cwd: repository.directory}));
+  await commitAll(repository.directory);
   return repository;
+}
+
+function startAct(directory, workflow, options = []) {
+  return start("act", ["push", `--workflows=${workflow}`, "--platform=self-hosted=-self-hosted",
+    "--container-daemon-socket=-", "--no-cache-server", "--secret=GITHUB_TOKEN=", ...options],
+  {cwd: directory, env: {ACT_DISABLE_VERSION_CHECK: 1, DOCKER_HOST: `unix://${directory}/no-docker`}});
 }
 
 // Each system starts a job of its example, and returns it with `finish`, `cancel` and the link in its note.
 const systems = {
   async "GitHub Actions under act"(name) {
     const {directory, finish} = await gitRepository();
-    const run = start("act", ["push", `--workflows=.github/workflows/${name}.yml`,
-      "--platform=self-hosted=-self-hosted", "--container-daemon-socket=-", "--no-cache-server",
-      "--secret=GITHUB_TOKEN=", `--secret=LOCKD_ACCESS_KEY=${server.accessKey}`,
-      `--var=LOCKD_ENDPOINTS=${LOCKD_ENDPOINTS}`, `--var=LOCKD_CA=${server.read("ca.crt")}`],
-    {cwd: directory, env: {ACT_DISABLE_VERSION_CHECK: 1, DOCKER_HOST: `unix://${directory}/no-docker`}});
+    const run = startAct(directory, `.github/workflows/${name}.yml`, [`--secret=LOCKD_ACCESS_KEY=${server.accessKey}`,
+      `--var=LOCKD_ENDPOINTS=${LOCKD_ENDPOINTS}`, `--var=LOCKD_CA=${server.read("ca.crt")}`]);
     const link = "https://github.com/acme/shop/actions/runs/1";
     return Object.assign(run, {finish, link, cancel: () => run.child.kill("SIGINT")});
   },
@@ -275,5 +281,20 @@ describe("The examples", {timeout: 600_000}, () => {
     await succeeds(newJob().use({name: "contained", ttl: "2s"}));
     process.kill(first, "SIGKILL");
     await until("the lease expires with the container", async () => !await holderOf("contained"));
+  });
+});
+
+describe("The workflow of docs/simulator.md", {timeout: 600_000}, () => {
+  afterEach(killLeftovers);
+
+  it("passes actionlint, and is red under act with the mistake of its script", async () => {
+    const directory = newDirectory();
+    const [, text, file] = readFileSync(`${root}docs/simulator.md`, "utf8").match(/^```yaml\n(# (.*)\n[^]*?)^```/m);
+    cpSync(`${root}docs/examples/deploy`, directory, {recursive: true});
+    mkdirSync(dirname(`${directory}/${file}`), {recursive: true});
+    writeFileSync(`${directory}/${file}`, text);
+    await commitAll(directory);
+    await succeeds(start("actionlint", [], {cwd: directory}));
+    await fails(startAct(directory, file), /continued without the lock after `lockctl acquire/);
   });
 });

@@ -158,7 +158,7 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl kv txn " + std::string(300, '['), "nested more than 256 levels deep", 2);
   expect("lockctl kv txn @/dev/zero", "too large; the limit is 520192 bytes", 2);
   expect({"lockctl", "status", "x", "--set", ""}, "--set", 2);
-  expect("lockctl dev", "missing subcommand .up, run, status, endpoints, logs, add, .*, stop, down", 2);
+  expect("lockctl dev", "missing subcommand .up, run, status, ls, endpoints, logs, add, .*, stop, down", 2);
   expect("lockctl dev up --servers 10", "--servers: must be from 1 to 9", 2);
   expect("lockctl --endpoints nowhere:0 ls", "--endpoints: 'nowhere:0' has no port .*; use HOST:PORT", 2);
   expect("lockctl --endpoints https://a:1 ls", "--endpoints: 'https://a:1' begins with https://", 2);

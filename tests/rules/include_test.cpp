@@ -153,7 +153,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/raftsim/",
      {"core/", "sim/", "cli/common/", "cli/raftsim/", "net/os/memory.hpp", "<CLI/", "<nlohmann/"}},
     {"cli/raftsim/histories/",
-     {"core/", "sim/check/", "sim/scenario/", "cli/common/", "cli/raftsim/", "net/os/memory.hpp"}},
+     {"core/", "sim/check/", "sim/scenario/", "cli/common/", "cli/raftsim/", "net/os/memory.hpp", "<nlohmann/"}},
     {"cli/raftsim/page/", {"core/", "sim/", "cli/common/", "<nlohmann/"}},
     {"cli/lockctl/", {"core/", "cli/common/", "cli/lockctl/", "net/os/memory.hpp"}},
     {"cli/lockctl/args/", below_lockctl({"args", "<CLI/"})},

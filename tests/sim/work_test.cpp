@@ -128,12 +128,12 @@ TEST(PausedMachine, StopsItsCommandToo) {
   for (const std::string fault : {"pause", "suspend"}) {
     const auto after = [&](const std::string& command, const std::string& time) {
       return play({line(command)}, R"({"at": "4500ms", "do": ")" + fault +
-                                       R"(", "select": "holder:a", "for": ")" + time + R"("}, )" + kEndAt20);
+                                       R"(", "select": "client:1", "for": ")" + time + R"("}, )" + kEndAt20);
     };
     EXPECT_EQ(exits(after("lockctl run -t 9s a -- sleep 4", "12s"), "122"), 1u) << fault;
     EXPECT_EQ(exits(after("lockctl run -t 9s a -- sleep 4", "1s"), "0"), 1u) << fault;
     EXPECT_EQ(exits(after("lockctl flock --ttl 9s /a sleep 4", "12s"), "122"), 1u) << fault;
-    EXPECT_EQ(exits(after("lockctl acquire -t 9s --while-pid $$ a; sleep 4", "12s"), "143"), 1u) << fault;
+    EXPECT_EQ(exits(after("lockctl acquire -t 9s --while-pid $$ a; sleep 4", "12s"), "137"), 1u) << fault;
   }
 }
 
@@ -145,11 +145,63 @@ TEST(PausedMachine, ThatNeverResumesIsReplacedLikeACrashedOne) {
   EXPECT_EQ(exits(result, kScriptCrashed), 1u);
 }
 
+TEST(SkippedBranch, ShowsThatTheScriptHasTestedItsAcquire) {
+  EXPECT_EQ(verdict_of(beside_holder("lockctl acquire -n a && sleep 1; lockctl run b -- sleep 1")), "pass");
+}
+
+TEST(ReleaseOfOneName, LeavesTheWorkUnderTheOthersUnprotected) {
+  const auto beside_waiter = [](const std::string& rest) {
+    return play({line("lockctl acquire a,b || exit; sleep 2; lockctl release a; " + rest),
+                 line("lockctl run b -- sleep 1", "2s")},
+                kEndAt20);
+  };
+  EXPECT_THAT(beside_waiter("sleep 4; lockctl release b").violation.value().lines,
+              Contains(HasSubstr("had freed all names")));
+  EXPECT_EQ(verdict_of(beside_waiter("lockctl release b; sleep 4")), "pass");
+  EXPECT_EQ(verdict_of(beside_waiter("sleep 4; lockctl acquire b || exit; lockctl release b")), "pass");
+}
+
+TEST(OneOwner, OnTwoMachinesOverlapsUnlessOneOnlyJoinsTheHold) {
+  const auto job = line("lockctl acquire --owner x a || exit; sleep 5; lockctl release --owner x a");
+  EXPECT_THAT(play({job, job}, kEndAt20).violation.value().lines, Contains(HasSubstr("the same owner")));
+  EXPECT_EQ(verdict_of(play({job, line("lockctl run --owner x a -- sleep 1", "2s")}, kEndAt20)), "pass");
+}
+
+TEST(CronLine, HasOnlyItsOnceAsAJobAndFailsWithItsExit) {
+  const auto figures_of = [](const std::string& command) {
+    const json entry{{"command", command}, {"cron", "10s"}};
+    return play({entry, entry}, kEndAt20).figures;
+  };
+  EXPECT_EQ(
+      figures_of(
+          "lockctl acquire --while-pid $$ a || exit; lockctl once --every 10s j -- sleep 1")["jobs_doubled"],
+      0u);
+  EXPECT_GT(figures_of("lockctl acquire --while-pid $$ a || exit; sleep 1; exit 1")["jobs_missed"], 0u);
+}
+
+TEST(Service, IsAwaitedUntilItHasComeToRest) {
+  const auto two_of = [](const std::string& command, const std::string& timeline = "") {
+    return verdict_of(play({line(command), line(command, "2s")},
+                           timeline.empty() ? R"({"at": "5s", "do": "heal"})" : timeline));
+  };
+  EXPECT_EQ(two_of("lockctl acquire -t 1m a || exit; sleep infinity"), "overlap");
+  EXPECT_EQ(
+      two_of(
+          "lockctl acquire -t 30s a || exit; sleep 40; lockctl release a; lockctl elect b -- sleep infinity"),
+      "overlap");
+  EXPECT_EQ(two_of("lockctl run --max-hold 1m a -- sleep 5 && lockctl run -s b -- sleep infinity"), "pass");
+  EXPECT_EQ(two_of("lockctl acquire a || exit; sleep infinity"), "pass");
+  EXPECT_EQ(
+      two_of("lockctl acquire a || exit; sleep infinity",
+             R"({"at": "4s", "do": "crash", "select": "client:1", "for": "1s"}, {"at": "6s", "do": "heal"})"),
+      "stuck_command");
+}
+
 TEST(WrongClock, IsNamedByTheViolation) {
   const auto result =
       play({line("lockctl run -t 2s a -- sleep 20"), line("lockctl run a -- sleep 1", "2s")},
-           R"({"at": "3s", "do": "partition", "shape": "isolate", "select": "client:1", "for": "20s"})",
-           R"("clock": {"nodes": [{"node": "client:1", "drift_ppm": -600000}]})");
+           R"({"at": "6s", "do": "partition", "shape": "isolate", "select": "client:1", "for": "20s"})",
+           R"("clock": {"nodes": {"client:1": {"drift_ppm": -600000}}})");
   ASSERT_TRUE(result.violation);
   EXPECT_THAT(result.violation->lines, Contains(HasSubstr("the clock of client 1 is 600000 ppm slow")));
 }
@@ -223,16 +275,19 @@ TEST(CalmPeriod, ShowsWhatALateFaultDoesToAService) {
 
 TEST(FinalRequests, GoThroughEveryRunningServerAndChangeNoFigure) {
   std::ostringstream trace;
+  RunOptions options;
+  options.trace = &trace;
   const auto result =
       play({line("lockctl run a -- sleep 2")}, R"({"at": "2s", "do": "crash", "select": "server:5"})",
-           R"("cluster": {"servers": 5})", 1, {.trace = &trace});
+           R"("cluster": {"servers": 5})", 1, options);
   EXPECT_EQ(result.figures.at("locks_granted"), 1u);
   EXPECT_THAT(trace.str(), HasSubstr("status_persisted raftsim/final/8"));
   EXPECT_THAT(trace.str(), testing::Not(HasSubstr("raftsim/final/9")));
 }
 
 TEST(FinalRequests, FailIfNoLeaderCanLast) {
-  const auto result = play({{{"program", "idle"}}}, kEndAt20, R"("network": {"latency": "3s"})");
+  const auto result =
+      play({{{"program", "idle"}}}, kEndAt20, R"("network": {"latency": {"uniform": ["100ms", "3s"]}})");
   EXPECT_EQ(verdict_of(result), "final_requests");
 }
 

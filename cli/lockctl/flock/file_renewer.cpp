@@ -13,6 +13,7 @@
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/held_work/file_holders.hpp"
 #include "cli/lockctl/held_work/process_probe.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
@@ -127,6 +128,7 @@ class FileFollower {
   }
 
   void follow() {
+    if (holders_.mode() == FileLockMode::none) log_work_end(hold_.grant.granted.token);
     command_.on_exit();
     if (holders_.mode() == FileLockMode::none || is_downgrading_) return;
     if (holders_.mode() < held_) return downgrade();
@@ -139,6 +141,7 @@ class FileFollower {
   void downgrade() {
     is_downgrading_ = true;
     const auto& grant = hold_.grant;
+    log_downgrade(grant.granted.token);
     cluster_.begin(lock::Operation(lock::Downgrade{grant.name, grant.granted.token, grant.entry}), ttl_,
                    lifeline_.guard([this](const client::Finished& finished) {
                      is_downgrading_ = false;

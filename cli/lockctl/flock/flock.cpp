@@ -27,6 +27,7 @@
 #include "cli/lockctl/flock/flock_arguments.hpp"
 #include "cli/lockctl/flock/verbs.hpp"
 #include "cli/lockctl/held_work/process_probe.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/restart.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
@@ -298,6 +299,8 @@ class Flock {
       give_up(grant);
       return fail("cannot watch the lock of " + subject() + why, failed_code());
     }
+    log_work({global_, holder::lock_options_of(arguments_, name_, {}), {script_}, arguments_.kills},
+             grant.granted);
     environment_ = cluster_environment(global_, endpoints_);
     const auto token = grant.granted.token.value;
     auto ancestry = waited.ancestry;

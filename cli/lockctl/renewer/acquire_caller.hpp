@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include "cli/lockctl/held_work/watched_script.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
 #include "core/base/result.hpp"
@@ -20,6 +21,9 @@ class AcquireCaller {
                                           std::optional<pid_t> while_pid);
 
   std::string origin(lock::Millis lease) const { return origin_.encode(lease); }
+  LoggedWork work(const holder::Settings& settings, const holder::LockOptions& lock) const {
+    return {settings, lock, origin_.watched ? std::vector{*origin_.watched} : origin_.shells, kills_, true};
+  }
   // Returns a descriptor that is readable once the caller has exited, or the token has no reader.
   int open_cancellation() const;
   bool has_exited() const;

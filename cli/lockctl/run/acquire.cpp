@@ -197,7 +197,7 @@ int deliver(const Global& global, const Acquire& acquire, const holder::Grant& g
   }
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
-    return cli::kYes;
+    return log_work(caller.work(global, acquire.lock), granted), cli::kYes;
   const std::string why = std::strerror(errno);
   const bool is_gone = give_up();
   return fail("cannot write the token to standard output: " + why + "; " + held.name +
@@ -236,6 +236,7 @@ int execute(const Global& global, const Acquire& acquire) {
         "value inside $(...), so copy it to a variable first",
         cli::kUsage);
   }
+  log_request(caller.work(global, acquire.lock));
   auto options = acquire.lock;
   options.watched = caller.open_cancellation();
   hold.origin = caller.origin(options.ttl);

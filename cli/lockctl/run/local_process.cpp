@@ -15,6 +15,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/cluster/server_timeout.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
@@ -226,7 +227,10 @@ holder::WorkEnd LocalProcess::run_command(const holder::Work& work) {
   }
   const SupervisorConfig config{held.title(), work.timing, global_.quiet,
                                 held.request.max_hold.value_or(lock::Millis(0))};
+  if (work.lock == holder::Work::Lock::hold)
+    log_work({global_, held, {{.pid = ::getpid()}}, !work.timing.warn_when_lost}, granted);
   holder::WorkEnd ended{lockctl::supervise(io(), *signals_, *guard_, work.lease, config, environment)};
+  log_work_end(granted.token);
   if (capture_) {
     // The guard processes hold the same pipe ends as the command, so they must exit too.
     guard_->wake();

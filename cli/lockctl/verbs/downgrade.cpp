@@ -5,6 +5,7 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/script/local_shell.hpp"
@@ -95,8 +96,10 @@ int downgrade_found(const Global& global, const Hold& downgrade) {
 }
 
 int execute(const Global& global, const Downgrade& downgrade) {
-  return with_token(global, downgrade,
-                    [&](const Hold& hold, const lock::EntryList&) { return downgrade_found(global, hold); });
+  return with_token(global, downgrade, [&](const Hold& hold, const lock::EntryList&) {
+    log_downgrade(hold.token);
+    return downgrade_found(global, hold);
+  });
 }
 
 struct DowngradeFlags : HoldFlags {

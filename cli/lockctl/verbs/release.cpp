@@ -12,10 +12,12 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/held_work/process_probe.hpp"
+#include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/suggested_command.hpp"
 #include "cli/lockctl/renewer/renewer.hpp"
+#include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/hold_notes.hpp"
 #include "cli/lockctl/script/local_shell.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
@@ -156,6 +158,7 @@ int report_release(const Global& global, const Release& release, ClusterClient& 
 }
 
 int execute(const Global& global, Release release) {
+  if (is_logging_calls()) log_release(global.full_name(release.name), calling_shells());
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   // A session that runs under none cannot end the entry of an enclosing `run`.

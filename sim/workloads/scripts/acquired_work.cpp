@@ -24,10 +24,39 @@ void AcquiredWork::forget(const std::string& name) {
   std::erase_if(pending_, [&](const ScriptTally::Work& work) { return work.span.has(name); });
 }
 
+bool AcquiredWork::is_released_later(const std::string& name) const {
+  for (const auto& step : later_steps_) {
+    const auto* call = base::get_if<ScriptCall>(&step.what);
+    if (call == nullptr) continue;
+    if (call->released_name() == name) return true;
+    if (call->is_acquire() && std::ranges::count(call->names(), name) > 0) break;
+  }
+  return false;
+}
+
+// A release ends the whole hold, but the script relies on each name that it has yet to release.
+void AcquiredWork::keep_other_names(const WorkSpan& released) {
+  ScriptTally::Work work{released};
+  work.span.token = {};
+  work.span.was_released = true;
+  std::erase_if(work.span.names, [&](const auto& name) { return !is_released_later(name); });
+  if (!work.span.names.empty()) pending_.push_back(std::move(work));
+}
+
 void AcquiredWork::before_step(const ScriptStep& step, bool runs) {
+  const std::span steps(script_.script.steps);
+  later_steps_ = steps.subspan(static_cast<std::size_t>(&step - steps.data()) + 1);
   const auto* call = base::get_if<ScriptCall>(&step.what);
   // What follows a release is no work, even if `&&` has skipped that release.
   if (call != nullptr && call->released_name()) forget(*call->released_name());
+  // With `acquire && work`, the script has tested the result, unless a release shows that the work goes on.
+  const auto is_awaited = [this](const std::string& name) { return is_released_later(name); };
+  if (!runs && is_in_failure_branch_ && !pending_.empty() && is_working_step(step) &&
+      step.when == ScriptStep::When::after_success &&
+      std::ranges::none_of(pending_.back().span.names, is_awaited)) {
+    pending_.pop_back();
+    is_in_failure_branch_ = false;
+  }
   if (!runs) return;
   is_in_failure_branch_ = is_in_failure_branch_ && step.when == ScriptStep::When::after_failure;
   if (call != nullptr && call->is_acquire() && is_in_failure_branch_ && !pending_.empty())
@@ -43,7 +72,15 @@ void AcquiredWork::before_call(const ScriptCall& call) {
     using enum ScriptTally::Ending;
     scripts.on_work_end(script_.id, name, has_succeeded_ ? success : failure, script_.agent.world_now());
   };
-  if (const auto name = call.released_name()) end(*name);
+  if (const auto name = call.released_name()) {
+    const auto* work = scripts.work_of(script_.id, *name);
+    auto rest = work != nullptr && work->token ? *work : WorkSpan();
+    end(*name);
+    std::erase_if(rest.names, [&](const auto& other) {
+      return other == *name || scripts.work_of(script_.id, other) != nullptr;
+    });
+    keep_other_names(rest);
+  }
   for (const auto& name : call.names()) {
     if (const auto* work = scripts.work_of(script_.id, name); work != nullptr && !work->token) end(name);
   }
@@ -58,7 +95,7 @@ void AcquiredWork::after_call(const ScriptCall& call, const ScriptShell::Result&
   std::erase_if(work.span.names,
                 [&](const auto& name) { return scripts.work_of(script_.id, name) != nullptr; });
   if (work.span.names.empty()) return;
-  work.span.failure = "had exited with " + std::to_string(result.code) + " and no lock";
+  work.span.code = result.code;
   pending_.push_back(std::move(work));
   is_in_failure_branch_ = true;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -25,10 +26,13 @@ class AcquiredWork {
 
  private:
   void forget(const std::string& name);
+  bool is_released_later(const std::string& name) const;
+  void keep_other_names(const WorkSpan& released);
   void start(ScriptTally::Work work);
 
   const ScriptStart& script_;
-  std::vector<ScriptTally::Work> pending_;  // under a failed `acquire`, until the script does something
+  std::span<const ScriptStep> later_steps_;
+  std::vector<ScriptTally::Work> pending_;  // without its lock, until the script does something
   bool is_in_failure_branch_ = false;       // Only steps after `||` have run since the last of those calls.
   bool has_succeeded_ = true;
   std::set<JobTally::Job> jobs_;  // One start of a line runs each job at most once.

@@ -5,9 +5,13 @@
 namespace sim {
 namespace {
 
+std::optional<std::int64_t> tick_of(const ScriptStart& script, const ScriptCall& call) {
+  return script.tick && script.script.is_job(call) ? script.tick : std::nullopt;
+}
+
 std::optional<JobTally::Run> job_run_of(const ScriptStart& script, const ScriptCall& call,
                                         const CallObserver::Start& start) {
-  const auto time = start.period ? start.period : script.tick;
+  const auto time = start.period ? start.period : tick_of(script, call);
   if (!time && call.job() == nullptr) return std::nullopt;
   const auto name = call.settings.full_name(call.lock().value().name);
   if (time) return JobTally::Run{{name, *time}, script.script.calendar.time_at(*time)};
@@ -34,7 +38,12 @@ ScriptTally::Work work_under(const ScriptStart& script, const ScriptCall& call,
                 .token = start.token,
                 .is_guarded = call.stops_work_at_loss(),
                 .is_detached = call.is_acquire(),
-                .has_lease = options.ttl != lock::kNoExpiry};
+                .has_lease = options.ttl != lock::kNoExpiry || options.request.max_hold};
+  span.will_expire = call.is_acquire() && call.renewed_acquire() == nullptr
+                         ? span.has_lease
+                         : options.request.max_hold && !base::holds_alternative<holder::Elect>(call.call);
+  span.call = "lockctl";
+  for (const auto& word : call.arguments) span.call += word == "--" ? "" : " " + word;
   for (const auto& wanted : options.locks) {
     if (base::holds_alternative<lock::Shared>(wanted.mode)) continue;
     const auto* counted = base::get_if<lock::Counted>(&wanted.mode);
@@ -56,7 +65,8 @@ CallObserver::CallObserver(const ScriptStart& script, const ScriptCall& call)
     : script_(script), world_(script.agent.world()), call_(call) {
   auto& agent = script.agent;
   const auto now = agent.world_now();
-  const auto job = job_of(call, script.tick, script.script.calendar.millis_at(agent.clock().wall()));
+  const auto job =
+      job_of(call, tick_of(script, call), script.script.calendar.millis_at(agent.clock().wall()));
   // The jobs of a crontab line are expected whether or not a machine starts them.
   if (job && !script.tick) world_.scripts.jobs().expect(*job, {agent.place(), now});
   world_.scripts.on_request(script.id, call.names(), job, now);

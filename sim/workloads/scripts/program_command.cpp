@@ -56,8 +56,11 @@ class ScriptProcess : public Program {
           step.when != (code == 0 ? ScriptStep::When::after_failure : ScriptStep::When::after_success);
       work_->before_step(step, runs);
       if (!runs) continue;
-      if (const auto* exit = base::get_if<ScriptExit>(&step.what)) co_return exit->code.value_or(code);
-      if (!is_service_) agent.world().scripts.on_activity(agent.place(), agent.world_now());
+      if (const auto* exit = base::get_if<ScriptExit>(&step.what)) {
+        if (exit->code) work_->after_command(*exit->code);
+        co_return exit->code.value_or(code);
+      }
+      agent.world().scripts.on_step(start_->id, step.is_endless(), agent.world_now());
       code = co_await run_step(agent, step);
     }
     co_return code;
@@ -183,7 +186,8 @@ class CommandLine : public Program {
          tick = script_.cron->next(tick)) {
       for (const auto& step : script_.steps) {
         const auto* call = base::get_if<ScriptCall>(&step.what);
-        if (call == nullptr || step.when == ScriptStep::When::after_failure) continue;
+        if (call == nullptr || step.when == ScriptStep::When::after_failure || !script_.is_job(*call))
+          continue;
         if (const auto job = job_of(*call, tick * 1000, tick * 1000))
           agent.world().scripts.jobs().expect(*job, {kNobody, time_of(tick)});
       }

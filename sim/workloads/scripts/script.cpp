@@ -74,14 +74,19 @@ std::vector<const ScriptCall*> Script::calls() const {
   return all;
 }
 
+bool ScriptStep::is_endless() const {
+  const auto* call = base::get_if<ScriptCall>(&what);
+  const auto* work = call != nullptr ? &call->work : base::get_if<ScriptWork>(&what);
+  return (call != nullptr && base::holds_alternative<holder::Elect>(call->call)) ||
+         (work != nullptr && work->takes > kFiniteWorkMax);
+}
+
 bool Script::is_service() const {
-  const auto elects = [](const ScriptCall* one) { return base::holds_alternative<holder::Elect>(one->call); };
-  const auto is_limited = [](const ScriptCall* one) {
-    return one->stops_work_at_loss() && one->lock()->request.max_hold;
-  };
-  const auto is_endless = [](Duration time) { return time > kFiniteWorkMax; };
-  return std::ranges::any_of(calls(), elects) ||
-         (std::ranges::any_of(work_times(*this), is_endless) && std::ranges::none_of(calls(), is_limited));
+  return std::ranges::any_of(steps, &ScriptStep::is_endless);
+}
+
+bool Script::is_job(const ScriptCall& call) const {
+  return call.job() != nullptr || std::ranges::none_of(calls(), &ScriptCall::job);
 }
 
 bool Script::needs_shell() const {

@@ -58,6 +58,9 @@ struct ScriptStep {
   enum class When : std::uint8_t { always, after_success, after_failure };
   When when = When::always;
   base::Variant<ScriptWork, ScriptCall, ScriptTrap, ScriptExit> what;
+
+  // Returns true for an `elect`, and for work that is not meant to end.
+  bool is_endless() const;
 };
 
 // The wall clock of the client machines.
@@ -85,8 +88,10 @@ struct Script {
   // Includes the calls of traps.
   std::vector<const ScriptCall*> calls() const;
   bool recurs() const { return repeat_ns || cron; }
-  // Returns true if the line is not meant to exit.
+  // Returns true if the line has an endless step.
   bool is_service() const;
+  // Returns true if a call under a crontab line stands for its job. A `once` takes that role alone.
+  bool is_job(const ScriptCall& call) const;
   // Returns true if the result of one of its calls depends on which shell has made it.
   bool needs_shell() const;
   // Returns the longest time between two renewals of one of its leases.

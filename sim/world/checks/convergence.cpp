@@ -79,6 +79,9 @@ bool Convergence::is_over(Time now) {
   if (clients_are_done() && !done_since_) done_since_ = now;
   has_converged_ = faults_.go_on() && !required ? has_work_ended() : all_done();
   if (!has_converged_ && now < done_since_.value_or(demanded_since_.value_or(*since_)) + within) return false;
+  // No lease can end without a majority.
+  if (has_converged_ && faults_.go_on() && !surviving_.has_majority() && !surroundings_.scripts.has_service())
+    return true;
   return (required && !has_converged_) || !scripts_.may_go_on(*since_, now);
 }
 
@@ -137,7 +140,8 @@ std::optional<Violation> Convergence::find_stuck() const {
 
 std::optional<Violation> Convergence::judge() const {
   if (!scenario_.checks.converge_within || all_done()) return std::nullopt;
-  if (faults_.go_on() && !surviving_.has_majority()) {
+  const bool may_lose_majority = scenario_.require.contains("liveness_not_demanded");
+  if (faults_.go_on() && !surviving_.has_majority() && !may_lose_majority) {
     Violation violation{"converge_within",
                         "the clients wait for a majority of the servers, which a fault without "
                         "an end has taken",

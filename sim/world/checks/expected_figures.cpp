@@ -86,32 +86,46 @@ const char* remedy_of(const Scenario& scenario, const CutOff& cut) {
 
 std::string blame_for(const WorkOverlap& overlap, const Scenario& scenario) {
   const auto& culprit = overlap.culprit();
+  const auto client = Faults::name_of(culprit.place, scenario.machines());
+  if (culprit.was_released)
+    return "the script caused it: a release of " + client + " had freed all names of `" + culprit.call +
+           "`; release them once, after the work";
+  if (culprit.token && overlap.earlier.token == overlap.later.token)
+    return "the script caused it: both have the same owner, and so the same hold; give each job its own "
+           "--owner";
   if (!culprit.token)
-    return "the script caused it: " + Faults::name_of(culprit.place, scenario.machines()) +
-           " continued although its `acquire` " + culprit.failure + "; write `lockctl acquire … || exit`";
+    return "the script caused it: " + client + " continued without the lock after `" + culprit.call +
+           "` had exited with " + std::to_string(culprit.code) +
+           (culprit.code == 0 ? "; remove -E 0, and test the exit code" : "; add `|| exit` to that call");
   if (!overlap.had_hold_ended) return "lockd caused it: it granted the lock while the first hold existed";
   if (culprit.is_guarded)
-    return "the first hold had ended, and its machine did not stop the work in time, as after a pause "
+    return "the hold of " + client +
+           " had ended, and its machine did not stop the work in time, as after a pause "
            "or with a wrong clock; protect the resource with `lockctl fence`";
-  return "the script caused it: its hold had ended, and nothing stops the work after `acquire -t` or with "
-         "--on-lost warn; use `lockctl run`, or a longer lease";
+  const bool only_warns = culprit.call.find("warn") != std::string::npos;
+  return "the script caused it: the hold of " + client + " had ended, and nothing stops the work after `" +
+         culprit.call +
+         (only_warns ? "`; remove --on-lost warn" : "`; add --while-pid $$, or use `lockctl run`");
 }
 
 }  // namespace
+
+Violation overlap_violation(const WorkOverlap& overlap, const Scenario& scenario) {
+  const auto until =
+      base::format_duration(std::chrono::ceil<std::chrono::milliseconds>(overlap.earlier.ended));
+  const Moment later{overlap.later.place, overlap.later.started};
+  return {"overlap",
+          moment_text(scenario, later, " began its work under " + overlap.name + " at ") + ", while " +
+              Faults::name_of(overlap.earlier.place, scenario.machines()) + " worked under it until " + until,
+          {blame_for(overlap, scenario), R"(to allow it, write "expect": {"overlaps": {"min": 0}})"}};
+}
 
 void check_overlaps(RunContext& run, const Surroundings& clients) {
   if (!run.scenario.checks.overlap) return;
   const auto overlaps = clients.scripts.overlaps(run.queue.now());
   if (overlaps.empty()) return;
   const auto& first = overlaps.front();
-  const auto until = base::format_duration(std::chrono::ceil<std::chrono::milliseconds>(first.earlier.ended));
-  const Moment later{first.later.place, first.later.started};
-  run.status.fail(
-      {"overlap",
-       moment_text(run.scenario, later, " began its work under " + first.name + " at ") + ", while " +
-           Faults::name_of(first.earlier.place, run.scenario.machines()) + " worked under it until " + until,
-       {blame_for(first, run.scenario), R"(to allow it, write "expect": {"overlaps": {"min": 0}})"}},
-      {later.at, later.place});
+  run.status.fail(overlap_violation(first, run.scenario), {first.later.started, first.later.place});
 }
 
 void observe_clients(RunContext& run, Surroundings& clients) {

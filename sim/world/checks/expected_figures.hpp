@@ -16,6 +16,8 @@ void observe_clients(RunContext& run, Surroundings& clients);
 // Requires that the run has ended.
 Measured measure_clients(const RunContext& run, const Surroundings& clients);
 
+// Says who worked when, and what has caused the overlap.
+Violation overlap_violation(const WorkOverlap& overlap, const Scenario& scenario);
 // Fails the run if work has overlapped under an exclusive lock or a full semaphore, unless `expect` limits
 // that itself.
 void check_overlaps(RunContext& run, const Surroundings& clients);

@@ -120,6 +120,13 @@ bool LivenessChecks::has_majority() const {
 }
 
 bool LivenessChecks::must_serve(Place server) const {
+  // Raft promises no progress if every round trip on a link outlasts the election timeout.
+  const auto& scenario = run_.scenario;
+  auto latency = scenario.network.latency_ns.least();
+  for (const auto& link : scenario.links) {
+    if (link.latency_ns) latency = std::max(latency, link.latency_ns->least());
+  }
+  if (2 * Duration(latency) > scenario.tuning.election_min) return false;
   const auto& membership = deployment_.membership;
   return deployment_.reaches(server, stable_period().core) && membership.can_decide() &&
          membership.is_member(deployment_.servers.at(server).id());

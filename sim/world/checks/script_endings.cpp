@@ -49,10 +49,11 @@ bool ScriptEndings::prolongs_timeline(Time now) const {
   for (const auto& agent : agents_) {
     const auto* script = script_of(*agent);
     if (script == nullptr || script->recurs()) continue;
-    is_any_running = is_any_running || (agent->is_up() && !agent->done() && !script->is_service());
+    is_any_running = is_any_running || (agent->is_up() && !agent->done() && !script->is_service()) ||
+                     scripts_.has_unfinished(agent->place());
     last = std::max(last, scripts_.last_activity(agent->place()));
   }
-  return is_any_running && now < last + silence_max_;
+  return now < last + (is_any_running ? silence_max_ : Duration(0));
 }
 
 bool ScriptEndings::awaits_successors(Time now) {
@@ -73,7 +74,8 @@ bool ScriptEndings::may_go_on(Time since, Time now) const {
     return true;
   bool is_any_running = false;
   for (const auto& agent : agents_) {
-    is_any_running = is_any_running || (!agent->done() && script_of(*agent) != nullptr);
+    is_any_running = is_any_running || (script_of(*agent) != nullptr &&
+                                        (!agent->done() || scripts_.has_unfinished(agent->place())));
     since = std::max(since, scripts_.last_activity(agent->place()));
   }
   return (is_any_running || scripts_.awaits_takeover()) && now < since + silence_max_;

@@ -68,7 +68,7 @@ TEST(RunReal, SaysWhatItCannotPlayAndPassesNothingThatItLeftOut) {
       "workload": [{"program": "locks"}], "timeline": [{"at": "500ms", "do": "heal"}])"));
   EXPECT_EQ(ran.code, 2) << ran.said;
   EXPECT_THAT(ran.said, HasSubstr("NOT RUN with real processes: clock.drift_ppm"));
-  EXPECT_THAT(ran.said, HasSubstr("inconclusive: not supported with --real: clock.drift_ppm"));
+  EXPECT_THAT(ran.said, HasSubstr("inconclusive: nothing to check: not supported with --real: clock.drift_ppm"));
 }
 
 TEST(RunReal, ServersFindAllTheirGroupsAgainAfterARestart) {
@@ -189,7 +189,7 @@ TEST(RunReal, TheCheckFindsALostUpdateAndTheResultNamesTheFault) {
   const auto ran = run_stale_writer("");
   EXPECT_EQ(ran.code, 1) << ran.said;
   EXPECT_THAT(ran.said, HasSubstr("check: the counter is 1 after 2 increments"));
-  EXPECT_THAT(ran.said, HasSubstr("client 1 lost its lease of counter"));
+  EXPECT_THAT(ran.said, HasSubstr("client 1  lost its lease of counter"));
   EXPECT_THAT(ran.said, HasSubstr("timeline[0] (pause client 1 from"));
 }
 
@@ -198,6 +198,70 @@ TEST(RunReal, FencingKeepsTheUpdate) {
   EXPECT_EQ(ran.code, 0) << ran.said;
   EXPECT_THAT(ran.said, HasSubstr("client 1: lockctl: stale token"));
   EXPECT_THAT(ran.said, testing::ContainsRegex("and [4-9] recorded calls"));
+}
+
+// The first copy keeps the lock until the second has failed to get it, and has then done `then`.
+std::string late_worker(const std::string& then) {
+  return script_file("worker.sh", R"sh(
+      trap 'lockctl release a; touch has-ended' EXIT
+      [ $RAFTSIM_CLIENT = 1 ] && lockctl acquire a && touch is-held && await test -e has-ended && exit
+      await test -e is-held
+      lockctl acquire -n a )sh" + then);
+}
+
+TEST(RunReal, WorkAfterAFailedAcquireIsExplainedAndSaved) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1})");
+  const auto ran = raftsim("run --real --copies 2 " + file + " -- " + late_worker("; sleep 0.5"));
+  EXPECT_EQ(ran.code, 1) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("client 2 continued without the lock after `lockctl acquire -n a` had exited with 124"));
+  EXPECT_THAT(ran.said, testing::ContainsRegex("client 1 +WORKS under a .*client 2 +WORKS WITHOUT a"));
+  const std::string label = "to run its faults again: raftsim ";
+  const auto command = ran.said.substr(ran.said.find(label) + label.size());
+  EXPECT_THAT(raftsim(command.substr(0, command.find('\n'))).said, HasSubstr("violates overlap"));
+}
+
+TEST(RunReal, AReleaseWithAnEmptyTokenShowsWorkToo) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1})");
+  const auto worker = late_worker("; sleep 0.5; lockctl release --token '' a; trap 'touch has-ended' EXIT; true");
+  EXPECT_THAT(raftsim("run --real --copies 2 " + file + " -- " + worker).said, HasSubstr("violates overlap"));
+}
+
+TEST(RunReal, TheRenewerOfACopyThatHasExitedReleasesItsLock) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1})");
+  const auto worker = script_file("worker.sh", "lockctl acquire --while-pid $$ -w 20s a || exit; sleep 0.2");
+  const auto ran = raftsim("run --real --copies 3 " + file + " -- " + worker);
+  EXPECT_EQ(ran.code, 0) << ran.said;
+}
+
+TEST(RunReal, SeveralSeedsGetOneSummaryInEveryFormat) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1})");
+  const auto report = std::filesystem::temp_directory_path() / "report";
+  const auto ran = raftsim("run --real --seeds 1..3 --copies 2 --github --report " + report.string() + " --junit " +
+                           (report / "junit.xml").string() + " " + file + " -- " + late_worker("; sleep 0.5"));
+  EXPECT_EQ(ran.code, 1) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("0 of 3 seeds passed"));
+  EXPECT_THAT(ran.said, testing::ContainsRegex("::error .*violates overlap"));
+  for (const char* name : {"junit.xml", "index.html", "summary.md"}) {
+    std::ostringstream text;
+    text << std::ifstream(report / name).rdbuf();
+    EXPECT_THAT(text.str(), HasSubstr("WORKS WITHOUT a")) << name;
+    EXPECT_THAT(text.str(), Not(HasSubstr("raftsim replay"))) << name;
+  }
+  EXPECT_TRUE(std::filesystem::exists(report / "faults-1.json"));
+}
+
+TEST(ShrinkReal, RemovesTheFaultsThatDoNotMatter) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1}, "timeline": [
+      {"at": "0s", "do": "delay", "select": "client:1", "by": "1ms", "for": "200ms"},
+      {"at": "0s", "do": "partition", "shape": "isolate", "select": "client:2", "for": "1m"}])");
+  const auto worker = script_file("worker.sh", "[ $RAFTSIM_CLIENT = 1 ] || lockctl --timeout 2s run a -- true");
+  const auto out = (std::filesystem::temp_directory_path() / "small.json").string();
+  const auto ran = raftsim("shrink --real --copies 2 " + file + " -o " + out + " -- " + worker);
+  EXPECT_EQ(ran.code, 0) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("after:  1 fault, which fails in 5 of 5 further runs"));
+  std::ostringstream text;
+  text << std::ifstream(out).rdbuf();
+  EXPECT_THAT(text.str(), HasSubstr(R"("select": "client:2", "for": "15s")"));
 }
 
 // The event comes late, because `for` must count from there.
@@ -280,7 +344,7 @@ TEST(RunReal, RefusesWhatMakesNoSense) {
   EXPECT_THAT(raftsim("run --real --copies 2 " + kEveryFault).said, HasSubstr("--copies needs a program"));
   EXPECT_THAT(raftsim("run --real --with groups " + kEveryFault).said, HasSubstr("only chaos applies"));
   EXPECT_THAT(raftsim("run " + scenario_file(R"("workload": [])")).said, HasSubstr("has no workload"));
-  EXPECT_EQ(raftsim("run --real --jobs 2 " + kEveryFault).code, 64);
+  EXPECT_EQ(raftsim("run --real --swarm " + kEveryFault).code, 64);
   EXPECT_EQ(raftsim("run --until 2s " + kEveryFault).code, 64);
   const auto nowhere = raftsim("run --real --lockd ./nowhere " + kEveryFault);
   EXPECT_EQ(nowhere.code, 64);

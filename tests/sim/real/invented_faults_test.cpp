@@ -18,9 +18,9 @@ TEST(InventedFaults, FollowFromTheSeedAndCanAllBeInjected) {
                                         3);
   std::set<std::string> timelines;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    const auto invented = with_invented_faults(written.value(), seed);
+    const auto invented = with_invented_faults(written.value(), seed, /*pauses_clients=*/true);
     ASSERT_TRUE(invented.ok()) << invented.error();
-    EXPECT_EQ(invented->text, with_invented_faults(written.value(), seed)->text);
+    EXPECT_EQ(invented->text, with_invented_faults(written.value(), seed, /*pauses_clients=*/true)->text);
     timelines.insert(invented->text);
     EXPECT_EQ(invented->timeline.front().words, "transfer");
     EXPECT_EQ(invented->timeline_ends(), std::chrono::seconds(20));
@@ -28,6 +28,19 @@ TEST(InventedFaults, FollowFromTheSeedAndCanAllBeInjected) {
     for (const auto& one : unplayed(invented.value(), false, false)) EXPECT_FALSE(one.weighs) << one.path;
   }
   EXPECT_EQ(timelines.size(), 10U);
+}
+
+TEST(InventedFaults, PauseNoClientWhoseWorkMustNotOverlap) {
+  const auto written = sized_for_copies(scenario_with(R"("workload": [])"), 3).value();
+  for (const bool pauses_clients : {false, true}) {
+    const auto timeline = with_invented_faults(written, 1, pauses_clients).value().timeline;
+    const auto pauses_client = [](const sim::Step& step) {
+      return (step.words == "pause" || step.words == "suspend") &&
+             (step.select.selector == sim::Selector::client ||
+              step.select.selector == sim::Selector::event_client);
+    };
+    EXPECT_EQ(std::ranges::any_of(timeline, pauses_client), pauses_clients);
+  }
 }
 
 TEST(CopyClients, AreTheExternalThenTheIdleAndThenNewOnes) {

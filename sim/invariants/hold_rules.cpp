@@ -316,7 +316,10 @@ Wrong judge_block(const Transition& step, Token token, const lock::Block& block)
       delay = step.after.stamp() + block.lock_delay;
   }
   const auto* renewed = executed_on<lock::Renew>(step, token) ? step.reply<lock::Renewed>() : nullptr;
-  if (renewed != nullptr && (!is_extended || kept->until != std::max(block.until, renewed->lease.end)))
+  // The reply to a session that has moved has its client's clock, so only the length of the lease counts.
+  const auto length = renewed != nullptr ? renewed->lease.end - renewed->lease.stamp : lock::Millis(0);
+  if (renewed != nullptr &&
+      (!is_extended || kept->until != std::max(block.until, step.after.stamp() + length)))
     return describe("break_too_short", token, "reports work, but its block does not last as the reply says");
   return judge_lock_delay(step, token, delay);
 }

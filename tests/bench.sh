@@ -42,7 +42,7 @@ measure() {
         --warmup "${warmup}s" --secs "${seconds}s"
       ;;
     etcd) "$directory/etcd_pairs" "${addresses[etcd]}" "$2" "$3" "$warmup" "$seconds" ${server_pids[etcd]} ;;
-    redis) redis_pairs "${addresses[redis]}" "$2" "$3" "$warmup" "$seconds" "${server_pids[redis]}" ;;
+    redis) port_pairs redis "${addresses[redis]}" "$2" "$3" "$warmup" "$seconds" "${server_pids[redis]}" ;;
     floor) floor_pairs "$directory" "$3" "$warmup" "$seconds" ;;
   esac
 }
@@ -67,15 +67,11 @@ run_round() {
 
 # print_row CLIENTS LABEL FILE
 print_row() {
-  jq -rs --arg clients "$1" --arg system "$2" '
-    def median(field): map(field) | sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
-    def grouped: round | if . < 1000 then tostring else "\(. / 1000 | floor | grouped),\("\(. + 1000)"[-3:])" end;
+  jq -rs --arg clients "$1" --arg system "$2" "$table_functions"'
     def ms:
       if . < 995 then (. / 10 | round) / 100 elif . < 9950 then (. / 100 | round) / 10 else . / 1000 | grouped end;
-    median(.per_s) as $rate
-    | [$clients, $system, ($rate | grouped), "\(median(.pair_p50_us) | ms) ms", "\(median(.pair_p99_us) | ms) ms",
-       "\(median(.srv_cpu_us_per_op) | grouped) µs", "\(map(.per_s / $rate - 1 | fabs) | max * 100 | round)%"]
-    | "| \(join(" | ")) |"' "$3"
+    [$clients, $system, (median(.per_s) | grouped), "\(median(.pair_p50_us) | ms) ms", "\(median(.pair_p99_us) | ms) ms",
+     "\(median(.srv_cpu_us_per_op) | grouped) µs", spread] | row' "$3"
 }
 
 print_table() {
@@ -96,7 +92,7 @@ print_table() {
 }
 
 ! is_chosen floor || require bench floor_pairs
-! is_chosen redis || require bench redis_pairs
+! is_chosen redis || require bench port_pairs
 ! is_chosen etcd || build_etcd_pairs
 ulimit -n "$(ulimit -Hn)"
 start_systems

@@ -9,10 +9,10 @@ in_cluster() { (cd "$directory/$1" && shift && lockctl "$@"); }
 # result_field FILTER: applies FILTER to the input, which is the output of `lockctl --output result bench`.
 result_field() { sed 's/^RESULT //' | jq -cser ".[0] | values | $1 | values" | grep .; }
 
-# up NAME SERVERS [LOOPS]
+# up NAME SERVERS [LOOPS [OPTION...]]
 up() {
   mkdir "$directory/$1"
-  (cd "$directory/$1" && env ${3:+"LOCKD_LOOPS=$3"} lockctl -q dev up --dir . --servers "$2" >/dev/null)
+  (cd "$directory/$1" && env ${3:+"LOCKD_LOOPS=$3"} lockctl -q dev up --dir . --servers "$2" "${@:4}" >/dev/null)
 }
 down() { in_cluster "$1" -q dev down && rmdir "$directory/$1"; }
 # NAME FIELD: prints that field of each server, separated by commas.

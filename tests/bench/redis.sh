@@ -8,7 +8,7 @@
 . "$(dirname "$0")/clusters.sh"
 rounds=${1:-3}
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || die 64 "'$rounds' is no number of rounds"
-require 'bench redis' redis-server redis-cli redis_pairs python3
+require 'bench redis' redis-server redis-cli port_pairs python3
 cd "$directory"
 
 endpoints=$(lockctl -q dev up --dir . --servers 3 --redis)
@@ -17,7 +17,7 @@ start redis redis-server --bind 127.0.0.1 --port "$port" --save "" --appendonly 
 eventually 10 redis-cli -p "$port" ping
 
 # CLIENTS WORKLOAD ADDRESSES
-pairs() { redis_pairs "$3" "$2" "$1" 0 "${SECONDS_EACH:-4}" | jq -e .per_s; }
+pairs() { port_pairs redis "$3" "$2" "$1" 0 "${SECONDS_EACH:-4}" | jq -e .per_s; }
 # NAME CLIENTS WORKLOAD
 row() {
   for ((round = 0; round < rounds; ++round)); do

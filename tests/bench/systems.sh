@@ -1,4 +1,4 @@
-# The systems that tests/bench.sh and one_shot.sh compare. Each runs on loopback, with its data in `directory`.
+# The systems that tests/bench.sh, one_shot.sh and protocols.sh compare. Each runs on loopback, with its data in `directory`.
 . "$(dirname "${BASH_SOURCE[0]}")/clusters.sh"
 unset "${!ETCD_@}" "${!ETCDCTL_@}" "${!REDISCLI_@}"
 export LC_ALL=C ETCDCTL_API=3
@@ -60,14 +60,14 @@ start_redis() {
   eventually 10 redis-cli -e -p "$port" ping
 }
 
-# The floor's driver starts its own servers.
+# start_systems [OPTION...]: the options are for `lockctl dev up`. The floor's driver starts its own servers.
 start_systems() {
   local system
   for system in "${systems[@]}"; do
     case $system in
       etcd | redis) "start_$system" ;;
       lockd*)
-        PATH=${programs[$system]}:$PATH up "$system" 3
+        PATH=${programs[$system]}:$PATH up "$system" 3 '' "$@"
         addresses[$system]=$(endpoints "$system")
         server_pids[$system]=$(of_servers "$system" pid | tr , ' ')
         ;;
@@ -84,6 +84,14 @@ check_servers() {
     done
   done
 }
+
+# These jq functions format an array of the results of rounds. The spread is the largest difference between a round's
+# throughput and the median.
+table_functions='
+  def median(field): map(field) | sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
+  def grouped: round | if . < 1000 then tostring else "\(. / 1000 | floor | grouped),\("\(. + 1000)"[-3:])" end;
+  def spread: median(.per_s) as $rate | "\(map(.per_s / $rate - 1 | fabs) | max * 100 | round)%";
+  def row: "| \(map(tostring) | join(" | ")) |";'
 
 describe_setup() {
   local file_system

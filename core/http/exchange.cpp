@@ -35,8 +35,6 @@ Exchange::Exchange(client::EventLoop& loop, SessionPool& sessions, OpenDriver op
       request_(std::move(request)),
       target_(std::move(target)),
       find_zone_(std::move(find_zone)) {
-  // Within the server's process, any endpoint name leads to this server.
-  config_.endpoints = {"this server"};
   config_.session_ttl = kRequestSessionTtl;
   config_.who = caller_.who;
 }
@@ -60,6 +58,8 @@ lock::SessionId Exchange::leave_own_session() {
 client::Driver& Exchange::client() {
   reuse_.reset();
   if (client_) return *client_;
+  // Within the server's process, any endpoint name leads to this server.
+  config_.endpoints = {"this server"};
   config_.seed = loop_.random_seed();
   client_ = open_driver_(config_);
   return *client_;

@@ -102,7 +102,7 @@ void renew_lock(const ExchangePtr& exchange, const std::string& name) {
 }
 
 Response response_to_release(const client::Outcome& outcome) {
-  if (holder::reply_as<lock::Released>(outcome)) return json_response(json::object());
+  if (holder::reply_as<lock::Released>(outcome)) return {.body = "{}\n"};
   const auto* broken = holder::reply_as<lock::Broken>(outcome);
   return broken ? json_response({{"blocked_for_ms", broken->blocked_for.count()}}) : problem_of(outcome);
 }

@@ -4,7 +4,7 @@
 
 namespace http {
 
-const std::string& Request::header(const std::string& name) const {
+const std::string& Request::header(std::string_view name) const {
   static const std::string none;
   const auto found = headers.find(name);
   return found == headers.end() ? none : found->second;

@@ -3,21 +3,22 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace http {
 
 struct Request {
-  std::string method;                          // any method, such as LOCK
-  std::string target;                          // the path and the query, still encoded
-  std::map<std::string, std::string> headers;  // by lower-case name; repeats are joined by ", "
+  std::string method;                                       // any method, such as LOCK
+  std::string target;                                       // the path and the query, still encoded
+  std::map<std::string, std::string, std::less<>> headers;  // by lower-case name; repeats are joined by ", "
   std::string body;
   bool keeps_alive = true;
   bool operator==(const Request&) const = default;
 
   // Returns an empty string if the header is absent.
-  const std::string& header(const std::string& name) const;
+  const std::string& header(std::string_view name) const;
 };
 
 std::size_t memory_of(const Request& request);

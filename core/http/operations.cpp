@@ -31,11 +31,12 @@ std::optional<std::uint64_t> parse_number(const std::string& text) {
   return number == 0u ? std::nullopt : number;
 }
 
-json grant_of(const lock::Granted& granted, const lock::Operation& operation, const json& left) {
-  json body = {{"token", granted.token.value},
-               {"names", granted.names.empty() ? client::names_of(operation) : granted.names},
-               {"left_ms", left},
-               {"entries", granted.entries}};
+json grant_of(const lock::Granted& granted, const lock::Operation& operation, json left) {
+  json body;
+  body["token"] = granted.token.value;
+  body["names"] = granted.names.empty() ? client::names_of(operation) : granted.names;
+  body["left_ms"] = std::move(left);
+  body["entries"] = granted.entries;
   if (!granted.slots.empty()) body["slots"] = granted.slots;
   const auto& request = base::get<lock::Acquire>(operation);
   const auto ignored = client::ignored_by_repetition(request, *request.detached, granted);
@@ -60,7 +61,9 @@ void leave(const ExchangePtr& exchange, const holder::Grant& grant, const Respon
                  within, on_finished);
 }
 
-void on_granted(const ExchangePtr& exchange, const lock::Operation& operation, const holder::Grant& grant) {
+using SharedOperation = std::shared_ptr<const lock::Operation>;
+
+void on_granted(const ExchangePtr& exchange, const SharedOperation& operation, const holder::Grant& grant) {
   if (exchange->is_disconnected()) return leave(exchange, grant);
   exchange->confirm(grant, kReplyTimeout, [exchange, operation, grant](const holder::Confirmed& confirmed) {
     // A retry in the client's own session must find the hold.
@@ -72,7 +75,7 @@ void on_granted(const ExchangePtr& exchange, const lock::Operation& operation, c
     }
     if (may_leave && exchange->is_disconnected()) return leave(exchange, grant);
     exchange->respond(
-        json_response(grant_of(grant.granted, operation, left_ms(exchange, confirmed.deadline))));
+        json_response(grant_of(grant.granted, *operation, left_ms(exchange, confirmed.deadline))));
   });
 }
 
@@ -185,11 +188,11 @@ void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acqu
   // The client's machine or this server may die during a wait. A confirmation of any other grant would double
   // its cost, and would itself leave a moment in which the response can be lost.
   if (request.wait) request.provisional = lock::Provisional::after_wait;
-  const lock::Operation operation = std::move(request);
-  exchange->call_in_any_session(operation, timeout, [exchange, operation](const client::Finished& finished) {
+  const auto operation = std::make_shared<const lock::Operation>(std::move(request));
+  exchange->call_in_any_session(*operation, timeout, [exchange, operation](const client::Finished& finished) {
     if (!holder::reply_as<lock::Granted>(finished.outcome))
-      return on_not_granted(exchange, base::get<lock::Acquire>(operation), finished);
-    on_granted(exchange, operation, holder::Grant::of(operation, finished));
+      return on_not_granted(exchange, base::get<lock::Acquire>(*operation), finished);
+    on_granted(exchange, operation, holder::Grant::of(*operation, finished));
   });
 }
 

@@ -1,6 +1,5 @@
 #include "core/http/session_pool.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace http {
@@ -13,23 +12,39 @@ constexpr std::chrono::seconds kCloseTimeout{5};
 }  // namespace
 
 std::unique_ptr<client::Driver> SessionPool::take(const Caller& caller) {
-  const auto found = std::find_if(idle_.rbegin(), idle_.rend(),
-                                  [&](const Idle& idle) { return !idle.hold && idle.caller == caller; });
-  if (found == idle_.rend()) return nullptr;
-  auto driver = std::move(found->driver);
-  idle_.erase(std::next(found).base());
-  return driver;
+  const auto [first, last] = free_.equal_range(caller.who);
+  for (auto at = last; at != first;) {
+    if ((--at)->second->caller == caller) return remove(at->second);
+  }
+  return nullptr;
 }
 
 void SessionPool::put(Caller caller, std::unique_ptr<client::Driver> driver,
                       std::optional<lock::Token> hold) {
-  idle_.push_back({std::move(caller), std::move(driver), hold, loop_.now() + idle_timeout_});
+  const auto idle =
+      idle_.insert(idle_.end(), {std::move(caller), std::move(driver), loop_.now() + idle_timeout_});
+  if (!hold) {
+    idle->free = free_.emplace(idle->caller.who, idle);
+  } else if (holders_.emplace(*hold, idle).second) {
+    idle->hold = hold;
+  }
   close_overdue();
 }
 
 void SessionPool::on_hold_ended(lock::Token hold) {
-  const auto holder = std::ranges::find(idle_, hold, &Idle::hold);
-  if (holder != idle_.end()) holder->hold.reset();
+  const auto holder = holders_.extract(hold);
+  if (!holder) return;
+  const auto idle = holder.mapped();
+  idle->hold.reset();
+  idle->free = free_.emplace(idle->caller.who, idle);
+}
+
+std::unique_ptr<client::Driver> SessionPool::remove(Position idle) {
+  if (idle->hold) holders_.erase(*idle->hold);
+  if (idle->free) free_.erase(*idle->free);
+  auto driver = std::move(idle->driver);
+  idle_.erase(idle);
+  return driver;
 }
 
 void SessionPool::close(std::unique_ptr<client::Driver> driver, bool may_abandon) {
@@ -44,8 +59,8 @@ void SessionPool::close(std::unique_ptr<client::Driver> driver, bool may_abandon
 
 void SessionPool::close_overdue() {
   const auto now = loop_.now();
-  for (; !idle_.empty() && (idle_.size() > idle_max_ || idle_.front().until <= now); idle_.pop_front())
-    close(std::move(idle_.front().driver), true);
+  while (!idle_.empty() && (idle_.size() > idle_max_ || idle_.front().until <= now))
+    close(remove(idle_.begin()), true);
   if (idle_.empty() || std::exchange(is_timer_running_, true)) return;
   timer_->start(idle_.front().until - now, [this] {
     is_timer_running_ = false;

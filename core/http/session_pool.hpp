@@ -3,6 +3,7 @@
 #pragma once
 
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,19 +42,27 @@ class SessionPool {
   bool empty() const { return idle_.empty() && closing_.empty(); }
 
  private:
+  struct Idle;
+  using Position = std::list<Idle>::iterator;
+  // The sessions without a hold, by the caller's address. Those of one address are in the order of their use.
+  using Free = std::multimap<std::string, Position>;
   struct Idle {
     Caller caller;
     std::unique_ptr<client::Driver> driver;
-    std::optional<lock::Token> hold;
     base::Instant until;
+    std::optional<lock::Token> hold = {};
+    std::optional<Free::iterator> free = {};
   };
 
+  std::unique_ptr<client::Driver> remove(Position idle);
   void close_overdue();
 
   client::EventLoop& loop_;
   base::Duration idle_timeout_;
   std::size_t idle_max_ = 2;
   std::list<Idle> idle_;  // the oldest first
+  Free free_;
+  std::map<lock::Token, Position> holders_;
   std::list<std::unique_ptr<client::Driver>> closing_;
   std::unique_ptr<client::Timer> timer_ = loop_.make_timer();
   bool is_timer_running_ = false;

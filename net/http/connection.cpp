@@ -5,6 +5,7 @@
 
 #include "core/http/responses.hpp"
 #include "core/http/routes.hpp"
+#include "net/os/clock.hpp"
 
 namespace net::http {
 
@@ -27,7 +28,8 @@ Connection::Connection(Socket socket, Protection protection, ConnectionLimits li
                      {limits.handshake_timeout, limits.write_timeout, true}),
       limits_(limits),
       reader_(limits.request),
-      deadline_(writable_stream().executor()) {}
+      deadline_(writable_stream().executor()),
+      interim_(writable_stream().executor()) {}
 
 void Connection::start(Gate& gate, std::string origin, Handlers handlers) {
   handlers_ = std::move(handlers);
@@ -67,7 +69,6 @@ void Connection::dispatch() {
     return;
   }
   auto& request = base::get<Request>(next);
-  deadline_.cancel();
   has_request_ = has_served_ = true;
   is_head_ = request.method == "HEAD";
   is_read_only_ = is_head_ || request.method == "GET";
@@ -108,7 +109,7 @@ void Connection::resume() {
 // nginx relays everything after an interim response unparsed, until the connection closes. It uses HTTP/1.0,
 // so the version is ignored here, against RFC 9110 §15.2.
 void Connection::schedule_interim(std::string_view text, base::Duration interval) {
-  deadline_.start(interval, [this, text, interval] {
+  interim_.start(interval, [this, text, interval] {
     keeps_alive_ = false;
     write(text);
     schedule_interim(text, interval);
@@ -140,7 +141,7 @@ std::string Connection::serialize(const Response& response) const {
 
 void Connection::respond(const Response& response) {
   if (!is_open() || !has_request_) return;
-  deadline_.cancel();
+  interim_.cancel();
   if (!response.is_stream) request_memory_.force(0);
   closes_after_flush_ = response.is_stream ? is_head_ : !keeps_alive_;
   if (!try_write(serialize(response))) {
@@ -174,13 +175,24 @@ void Connection::on_written() {
   if (!closes_after_flush_ || std::exchange(is_lingering_, true)) return;
   has_request_ = false;
   writable_stream().end_output();
-  deadline_.start(kLingerTime, [this] { end("response sent"); });
+  close_after(kLingerTime, "response sent");
   read();
 }
 
 void Connection::close_after(base::Duration timeout, const char* why) {
-  deadline_.start(timeout, [this, why] {
-    if (!has_request_) close(why);
+  closes_at_ = now() + timeout;
+  closes_for_ = why;
+  if (!deadline_fires_at_ || closes_at_ < *deadline_fires_at_) start_deadline();
+}
+
+// Every response postpones the closing, so the timer is restarted only when it fires too early.
+void Connection::start_deadline() {
+  deadline_fires_at_ = closes_at_;
+  deadline_.start(closes_at_ - now(), [this] {
+    deadline_fires_at_.reset();
+    if (has_request_) return;
+    if (now() < closes_at_) return start_deadline();
+    is_lingering_ ? end(closes_for_) : close(closes_for_);
   });
 }
 

@@ -65,20 +65,29 @@ class Connection : public ::http::Responder, public PortConnection {
   void on_input(std::string_view bytes) override;
   void on_end_of_input(const std::string& why) override { end(why); }
   void on_written() override;
-  void on_closing(bool) override { deadline_.cancel(); }
+  void on_closing(bool) override {
+    deadline_.cancel();
+    interim_.cancel();
+  }
   void resume();
   void dispatch();
   void schedule_interim(std::string_view text, base::Duration interval);
   void refuse(const RequestReader::Malformed& malformed);
   void abort_request(const Response& response);
   std::string serialize(const Response& response) const;
-  // Closes the connection after `timeout`. A later call replaces the timer.
+  // Closes the connection after `timeout`, unless a request is in progress then. A later call replaces this
+  // one.
   void close_after(base::Duration timeout, const char* why);
+  void start_deadline();
 
   ConnectionLimits limits_;
   RequestReader reader_;
   Handlers handlers_;
+  base::Instant closes_at_;
+  const char* closes_for_ = "";
   Timer deadline_;
+  std::optional<base::Instant> deadline_fires_at_;
+  Timer interim_;
   Reservation request_memory_;
   bool is_paused_ = false;  // until the client has read its responses
   bool is_urgent_ = false;

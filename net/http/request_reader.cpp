@@ -1,9 +1,10 @@
 #include "net/http/request_reader.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/buffer.hpp>
-#include <boost/beast/http/empty_body.hpp>
-#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/basic_parser.hpp>
+#include <boost/beast/http/rfc7230.hpp>
 #include <boost/beast/http/status.hpp>
 #include <ctime>
 #include <utility>
@@ -26,7 +27,6 @@ std::string lower(std::string_view text) {
 }
 
 using Malformed = RequestReader::Malformed;
-using Head = beast::request<beast::empty_body>;
 
 Malformed invalid(const std::string& why) {
   return {400, "invalid HTTP request: " + why};
@@ -36,35 +36,58 @@ Malformed too_large(unsigned status, const std::string& what, std::size_t limit)
   return {status, what + " too large: the limit is " + std::to_string(limit) + " bytes"};
 }
 
-Request request_of(const Head& head) {
-  Request request{.method = std::string(head.method_string()),
-                  .target = std::string(head.target()),
-                  .headers = {},
-                  .body = {},
-                  .keeps_alive = head.keep_alive()};
-  for (const auto& field : head) {
-    auto& value = request.headers[lower(field.name_string())];
-    value += (value.empty() ? "" : ", ") + std::string(field.value());
+// Parses the request line and the headers directly into a Request. It stops before the body.
+class Head final : public beast::basic_parser<true> {
+ public:
+  Request request;
+  int version = 0;  // 10 or 11
+  std::size_t fields = 0, hosts = 0;
+
+ private:
+  using Text = boost::beast::string_view;
+  using Error = boost::system::error_code;
+
+  void on_request_impl(beast::verb, Text method, Text target, int its_version, Error&) override {
+    request.method = method;
+    request.target = target;
+    version = its_version;
   }
-  return request;
-}
+  void on_field_impl(beast::field field, Text name, Text text, Error&) override {
+    ++fields;
+    if (field == beast::field::host) ++hosts;
+    auto& value = request.headers[lower(name)];
+    if (!value.empty()) value += ", ";
+    value += text;
+  }
+  void on_header_impl(Error&) override {
+    beast::token_list options(request.header("connection"));
+    request.keeps_alive = version >= 11 ? !options.exists("close") : options.exists("keep-alive");
+  }
+  void on_response_impl(int, Text, int, Error&) override {}
+  void on_body_init_impl(const boost::optional<std::uint64_t>&, Error&) override {}
+  std::size_t on_body_impl(Text, Error&) override { return 0; }
+  void on_chunk_header_impl(std::uint64_t, Text, Error&) override {}
+  std::size_t on_chunk_body_impl(std::uint64_t, Text, Error&) override { return 0; }
+  void on_finish_impl(Error&) override {}
+};
 
 // RFC 9112 §6.1 and §6.3. If a proxy could see another end of the body, the rest would run as a request.
-std::optional<Malformed> check_transfer_coding(const Head& head, const Request& request, bool is_chunked) {
+std::optional<Malformed> check_transfer_coding(const Head& head) {
+  const auto& request = head.request;
   if (!request.headers.contains("transfer-encoding")) return std::nullopt;
-  if (head.version() < 11) return invalid("Transfer-Encoding requires HTTP/1.1");
+  if (head.version < 11) return invalid("Transfer-Encoding requires HTTP/1.1");
   if (request.headers.contains("content-length"))
     return invalid("Transfer-Encoding and Content-Length cannot be combined");
-  if (!is_chunked) return invalid("the last transfer coding must be chunked");
+  if (!head.chunked()) return invalid("the last transfer coding must be chunked");
   if (lower(request.header("transfer-encoding")) != "chunked")
     return Malformed{501, "unsupported transfer coding; use chunked alone"};
   return std::nullopt;
 }
 
 // RFC 9112 §3.2 and §3.2.2.
-std::optional<Malformed> resolve_host(const Head& head, Request& request) {
-  const auto hosts = head.count(beast::field::host);
-  if (hosts > 1 || (hosts == 0 && head.version() >= 11))
+std::optional<Malformed> resolve_host(Head& head) {
+  auto& request = head.request;
+  if (head.hosts > 1 || (head.hosts == 0 && head.version >= 11))
     return invalid("exactly one Host header is required");
   if (!is_valid_host(request.header("host"))) return invalid("the Host header must be HOST or HOST:PORT");
   if (auto absolute = split_absolute_target(request.target)) {
@@ -77,12 +100,16 @@ std::optional<Malformed> resolve_host(const Head& head, Request& request) {
 }
 
 // RFC 9110 §5.6.7. The names of days and months are English, because lockd does not set a locale.
-std::string current_date() {
+std::string_view current_date() {
+  thread_local std::time_t formatted_at = -1;
+  thread_local std::array<char, 40> text{};
   const auto now = std::time(nullptr);
-  std::tm utc{};
-  ::gmtime_r(&now, &utc);
-  char text[40];
-  return {text, std::strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", &utc)};
+  if (std::exchange(formatted_at, now) != now) {
+    std::tm utc{};
+    ::gmtime_r(&now, &utc);
+    std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &utc);
+  }
+  return text.data();
 }
 
 }  // namespace
@@ -95,9 +122,11 @@ std::optional<RequestReader::Next> RequestReader::await_headers() {
   input_.erase(0, blank);
   if (input_ == "\r") return Incomplete{};
   // Both errors are reported at once, because the client waits for a reply and sends no CRLF.
-  for (; searched_ < std::min(input_.size(), limits_.header_bytes); ++searched_) {
-    const char c = input_[searched_];
-    const auto seen = std::string_view(input_).substr(0, searched_ + 1);
+  const auto end = std::min(input_.size(), limits_.header_bytes);
+  for (std::size_t at = std::exchange(searched_, end); at < end; ++at) {
+    const char c = input_[at];
+    if (static_cast<unsigned char>(c) >= ' ') continue;
+    const auto seen = std::string_view(input_).substr(0, at + 1);
     if (c == '\n' && !seen.ends_with("\r\n")) return invalid("lines must end with CRLF");
     if (seen.ends_with("\r\n\r\n")) {
       searched_ = 0;
@@ -105,8 +134,7 @@ std::optional<RequestReader::Next> RequestReader::await_headers() {
       return std::nullopt;
     }
     has_request_line_ = has_request_line_ || c == '\r';
-    if (!has_request_line_ && static_cast<unsigned char>(c) < ' ')
-      return invalid("the request line contains a control character");
+    if (!has_request_line_) return invalid("the request line contains a control character");
   }
   if (input_.size() <= limits_.header_bytes) return Incomplete{};
   return has_request_line_ ? too_large(431, "request headers", limits_.header_bytes)
@@ -114,25 +142,22 @@ std::optional<RequestReader::Next> RequestReader::await_headers() {
 }
 
 std::optional<Malformed> RequestReader::parse_headers() {
-  beast::request_parser<beast::empty_body> parser;
-  parser.eager(false);  // Beast stops after the headers
-  parser.header_limit(static_cast<std::uint32_t>(limits_.header_bytes) + 4);
-  parser.body_limit(limits_.body_bytes);
+  Head head;
+  head.header_limit(static_cast<std::uint32_t>(limits_.header_bytes) + 4);
+  head.body_limit(limits_.body_bytes);
   boost::system::error_code error;
-  input_.erase(0, parser.put(boost::asio::buffer(input_), error));
+  input_.erase(0, head.put(boost::asio::const_buffer(input_.data(), input_.size()), error));
   if (error == beast::error::body_limit) return too_large(413, "request body", limits_.body_bytes);
   if (error) return invalid(error.message());
-  const auto& head = parser.get();
-  if (static_cast<std::size_t>(std::distance(head.begin(), head.end())) > limits_.headers)
+  if (head.fields > limits_.headers)
     return Malformed{
         431, "too many request headers: the limit is " + std::to_string(limits_.headers) + " headers"};
-  Pending pending{.request = request_of(head), .content_length = parser.content_length().value_or(0)};
-  if (auto refused = check_transfer_coding(head, pending.request, parser.chunked())) return refused;
-  if (auto refused = resolve_host(head, pending.request)) return refused;
-  if (parser.chunked()) pending.chunks.emplace(limits_.body_bytes, limits_.header_bytes);
-  pending.expects_continue =
-      head.version() >= 11 && lower(pending.request.header("expect")) == "100-continue";
-  pending_ = std::move(pending);
+  if (auto refused = check_transfer_coding(head)) return refused;
+  if (auto refused = resolve_host(head)) return refused;
+  pending_ = Pending{.request = std::move(head.request), .content_length = head.content_length().value_or(0)};
+  if (head.chunked()) pending_->chunks.emplace(limits_.body_bytes, limits_.header_bytes);
+  pending_->expects_continue =
+      head.version >= 11 && lower(pending_->request.header("expect")) == "100-continue";
   return std::nullopt;
 }
 
@@ -188,27 +213,28 @@ std::chrono::seconds tolerated_silence(const Request& request) {
 
 std::string text_of(const Response& response, bool keeps_alive, bool has_body) {
   const auto reason = beast::obsolete_reason(beast::int_to_status(response.status));
+  using std::string_view_literals::operator""sv;
   constexpr std::size_t kUsualHeadBytes = 256;
   std::string text;
   text.reserve(kUsualHeadBytes + response.body.size());
-  text.append("HTTP/1.1 ").append(std::to_string(response.status)).append(" ").append(reason).append("\r\n");
+  const auto append = [&](const auto&... parts) { (text.append(parts), ...); };
   const auto add = [&](std::string_view name, std::string_view value) {
     // Untrusted text must not start another header or the body.
-    if (value.find('\r') != std::string_view::npos || value.find('\n') != std::string_view::npos) return;
-    text.append(name).append(": ").append(value).append("\r\n");
+    if (value.find('\r') == std::string_view::npos && value.find('\n') == std::string_view::npos)
+      append(name, ": "sv, value, "\r\n"sv);
   };
-  add("Date", current_date());
+  append("HTTP/1.1 "sv, std::to_string(response.status), " "sv, reason, "\r\nDate: "sv, current_date(),
+         "\r\n"sv);
   if (!response.type.empty()) add("Content-Type", response.type);
   if (!response.is_stream && response.status != 204)
-    add("Content-Length", std::to_string(response.body.size()));
+    append("Content-Length: "sv, std::to_string(response.body.size()), "\r\n"sv);
   for (const auto& [name, value] : response.headers) add(name, value);
-  add("Cache-Control", "no-store");
-  add("X-Content-Type-Options", "nosniff");
+  append("Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n"sv);
   // Without this header, nginx holds events back until its buffer is full.
-  if (response.is_stream) add("X-Accel-Buffering", "no");
+  if (response.is_stream) append("X-Accel-Buffering: no\r\n"sv);
   // An HTTP/1.0 client assumes `close` (RFC 9112 §9.3).
-  add("Connection", keeps_alive && !response.is_stream ? "keep-alive" : "close");
-  text += "\r\n";
+  append(keeps_alive && !response.is_stream ? "Connection: keep-alive\r\n\r\n"sv
+                                            : "Connection: close\r\n\r\n"sv);
   if (has_body) text += response.body;
   return text;
 }

@@ -46,6 +46,10 @@ lock::Need need_of(const Target& target, bool has_body) {
   return has_body ? lock::Need::account : lock::Need::identity;
 }
 
+Response response_to(const lock::Checked<lock::Privileges>& refused) {
+  return ::http::problem_of(lock::Reply(refused.failure()));
+}
+
 // These drivers have every right, so they never carry a client's request.
 ::http::OpenDriver own_drivers(boost::asio::io_context& io, const ServerAccess& server, const char* user) {
   const auto admission = [connect = server.connect, user](const lock::Identity& identity) {
@@ -57,10 +61,21 @@ lock::Need need_of(const Target& target, bool has_body) {
 }  // namespace
 
 struct Service::Impl {
+  // The sender and the target of a request that the gate may decide about.
+  struct Screened {
+    lock::Identity caller;
+    Target target;
+  };
   struct Open {
     std::shared_ptr<Connection> connection;
     std::string remote;
+    std::string origin = remote + " by HTTP";
+    std::optional<std::pair<Request, Screened>> admitting = {};  // awaits the gate or its turn
     std::weak_ptr<Exchange> exchange = {};
+    // These serve the following requests too, while the caller and its account stay the same.
+    std::shared_ptr<const ::http::OpenDriver> drivers = {};
+    lock::Identity drivers_caller = {};
+    std::shared_ptr<TimeSlices::Client> drivers_turns = {};
   };
   using Opened = std::list<Open>;
 
@@ -76,12 +91,11 @@ struct Service::Impl {
         gate(thread.io(), server_log, std::move(server), limits.gate) {}
 
   void accept(Socket socket);
-  using Refuse = std::function<void(const Response&)>;
-  using Serve = std::function<void(const lock::Identity&, const Target&)>;
-  // Calls `refuse` or `serve`, possibly later, unless the connection closes first.
-  void screen(Connection& connection, const Request& request, bool has_body, const Refuse& refuse,
-              const Serve& serve) const;
+  base::Result<Screened, Response> screen(Connection& connection, const Request& request) const;
+  void on_head(Connection& connection, const Request& head) const;
   void on_request(Open& open, Request request);
+  void serve(Open& open);
+  ::http::OpenDriver drivers_of(Open& open, const lock::Identity& caller);
   void closed(Opened::iterator open, const std::string& why);
   void drain(base::Instant deadline, const std::function<void()>& done);
 
@@ -108,65 +122,84 @@ void Service::Impl::accept(Socket socket) {
       std::make_shared<Connection>(std::move(socket), protection_of(security), limits.connection);
   const auto open =
       opened.insert(opened.end(), {.connection = connection, .remote = address_of(remote).to_string()});
-  const auto on_head = [this, &reading = *connection](const Request& head) {
-    screen(reading, head, true, std::bind_front(&Connection::refuse_early, &reading),
-           [](const lock::Identity&, const Target&) {});
-  };
-  connection->start(gate, open->remote + " by HTTP",
-                    {.head = on_head,
+  connection->start(gate, open->origin,
+                    {.head = [this, open](const Request& head) { on_head(*open->connection, head); },
                      .request = [this, open](Request request) { on_request(*open, std::move(request)); },
                      .closed = [this, open](const std::string& why) { closed(open, why); }});
 }
 
-void Service::Impl::screen(Connection& connection, const Request& request, bool has_body,
-                           const Refuse& refuse, const Serve& serve) const {
+base::Result<Service::Impl::Screened, Response> Service::Impl::screen(Connection& connection,
+                                                                      const Request& request) const {
   const auto& stream = connection.stream();
   const auto deny = [&](ErrorCode code, const std::string& why) {
     connection.pass().log_refusal(why);
-    refuse(problem(code, why));
+    return problem(code, why);
   };
   if (security.credentials && !security.plain_too && !stream.is_tls())
     return deny(ErrorCode::plain_http, "this port requires TLS; use https://");
   auto target = parse_target(request.target, site.public_url.prefix);
-  if (!target) return refuse(problem(ErrorCode::malformed, target.error()));
+  if (!target) return problem(ErrorCode::malformed, target.error());
   if (auto own = check_origin(request, stream.is_tls(), site); !own)
     return deny(ErrorCode::foreign_page, own.error());
   const auto key = access_key_of(request.header("authorization"));
   if (!key) return deny(ErrorCode::unknown_caller, key.error());
-  const auto identity = identity_of(stream, key.value());
+  auto identity = identity_of(stream, key.value());
   if (!identity) return deny(ErrorCode::rejected_credentials, identity.error());
-  const auto need = need_of(target.value(), has_body);
-  connection.pass().authorize(identity.value(), need, ::http::is_renewal_or_release(request),
-                              [&connection, refuse, serve, caller = identity.value(),
-                               parsed = std::move(target).value()](const auto& checked) {
-                                if (!connection.is_open()) return;
-                                if (checked) return serve(caller, parsed);
-                                refuse(::http::problem_of(lock::Reply(checked.failure())));
+  return Screened{std::move(identity).value(), std::move(target).value()};
+}
+
+// A request that will be refused is refused before its body arrives.
+void Service::Impl::on_head(Connection& connection, const Request& head) const {
+  const auto screened = screen(connection, head);
+  if (!screened) return connection.refuse_early(screened.failure());
+  connection.pass().authorize(screened->caller, need_of(screened->target, true),
+                              ::http::is_renewal_or_release(head), [&connection](const auto& checked) {
+                                if (connection.is_open() && !checked)
+                                  connection.refuse_early(response_to(checked));
                               });
 }
 
 void Service::Impl::on_request(Open& open, Request request) {
-  const auto whole = std::make_shared<Request>(std::move(request));
-  const auto serve = [this, &open, whole](const lock::Identity& caller, const Target& target) {
-    // A client needs two sessions for a lock and its release.
-    sessions.set_idle_max(std::min(2 * opened.size(), limits.gate.admitted_max / 2));
-    const auto exchange = std::make_shared<Exchange>(
-        loop, sessions, drivers_for(thread.io(), open.connection->pass().admission(), caller),
-        open.connection, std::move(*whole), target, ::http::Caller{caller, open.remote + " by HTTP"},
-        find_zone);
-    open.exchange = exchange;
-    if (exchanges.size() == exchanges.capacity()) {
-      std::erase_if(exchanges, [](const auto& each) { return each.expired(); });
-      exchanges.reserve(2 * exchanges.size());
-    }
-    exchanges.push_back(exchange);
-    ::http::serve(exchange, all_routes());
-  };
   auto& connection = *open.connection;
-  screen(connection, *whole, !whole->body.empty(), std::bind_front(&Connection::respond, &connection),
-         [&connection, serve](const lock::Identity& caller, const Target& target) {
-           connection.work_on_request([serve, caller, target] { serve(caller, target); });
-         });
+  auto screened = screen(connection, request);
+  if (!screened) return connection.respond(screened.failure());
+  const auto caller = screened->caller;
+  const auto need = need_of(screened->target, !request.body.empty());
+  const bool is_urgent = ::http::is_renewal_or_release(request);
+  open.admitting.emplace(std::move(request), std::move(screened).value());
+  connection.pass().authorize(caller, need, is_urgent, [this, &open](const auto& checked) {
+    if (!open.connection->is_open()) return;
+    if (checked) return open.connection->work_on_request([this, &open] { serve(open); });
+    open.admitting.reset();
+    open.connection->respond(response_to(checked));
+  });
+}
+
+void Service::Impl::serve(Open& open) {
+  // A client needs two sessions for a lock and its release.
+  sessions.set_idle_max(std::min(2 * opened.size(), limits.gate.admitted_max / 2));
+  auto& [request, screened] = *open.admitting;
+  const auto exchange = std::make_shared<Exchange>(
+      loop, sessions, drivers_of(open, screened.caller), open.connection, std::move(request),
+      std::move(screened.target), ::http::Caller{screened.caller, open.origin}, find_zone);
+  open.admitting.reset();
+  open.exchange = exchange;
+  if (exchanges.size() == exchanges.capacity()) {
+    std::erase_if(exchanges, [](const auto& each) { return each.expired(); });
+    exchanges.reserve(2 * exchanges.size());
+  }
+  exchanges.push_back(exchange);
+  ::http::serve(exchange, all_routes());
+}
+
+::http::OpenDriver Service::Impl::drivers_of(Open& open, const lock::Identity& caller) {
+  const auto& pass = open.connection->pass();
+  if (open.drivers_turns != pass.turns() || open.drivers_caller != caller) {
+    open.drivers = std::make_shared<::http::OpenDriver>(drivers_for(thread.io(), pass.admission(), caller));
+    open.drivers_caller = caller;
+    open.drivers_turns = pass.turns();
+  }
+  return [drivers = open.drivers](client::Config config) { return (*drivers)(std::move(config)); };
 }
 
 void Service::Impl::closed(Opened::iterator open, const std::string& why) {

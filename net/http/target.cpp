@@ -1,33 +1,44 @@
 #include "net/http/target.hpp"
 
 #include <algorithm>
-#include <boost/url/encode.hpp>
 #include <boost/url/grammar/ci_string.hpp>
-#include <boost/url/parse.hpp>
+#include <boost/url/pct_string_view.hpp>
 #include <boost/url/rfc/pchars.hpp>
 
 namespace net::http {
 
+namespace {
+
+// Removes and returns the text before the first `separator`, and removes that too.
+std::string_view take_until(std::string_view& rest, char separator) {
+  const auto taken = rest.substr(0, rest.find(separator));
+  rest.remove_prefix(std::min(taken.size() + 1, rest.size()));
+  return taken;
+}
+
+// Requires valid escapes.
+std::string decoded(std::string_view text, bool is_plus_a_space) {
+  return boost::urls::pct_string_view(text).decode(boost::urls::encoding_opts(is_plus_a_space));
+}
+
+}  // namespace
+
+// Only the escapes are checked, because clients such as curl send quotes, brackets and UTF-8 unescaped.
 base::Result<Target> parse_target(std::string_view text, std::string_view prefix) {
-  namespace urls = boost::urls;
-  // With a slash in front, only a bad escape can fail to parse, and the target's own slash may be escaped.
-  std::string escaped = "/";
-  // Clients such as curl send quotes, brackets and UTF-8 unescaped, which the strict parser would refuse.
-  constexpr auto kUnescaped = urls::pchars + urls::grammar::lut_chars("/?");
-  for (const char c : text.substr(0, text.find('#'))) {
-    c == '%' || kUnescaped(c) ? escaped += c : escaped += urls::encode({&c, 1}, kUnescaped);
-  }
-  const auto url = urls::parse_origin_form(escaped);
-  if (!url) return base::Error{"invalid URL: '%' must be followed by two hexadecimal digits"};
-  Target target{url->path().substr(1), {}};
+  auto rest = take_until(text, '#');
+  if (!boost::urls::make_pct_string_view(rest))
+    return base::Error{"invalid URL: '%' must be followed by two hexadecimal digits"};
+  Target target{decoded(take_until(rest, '?'), false), {}};
   if (!target.path.starts_with('/')) return base::Error{"invalid URL: the path must begin with '/'"};
   if (target.path == prefix) target.path += '/';
   if (target.path.starts_with(prefix) && target.path[prefix.size()] == '/')
     target.path.erase(0, prefix.size());
-  for (const auto& parameter : url->params(urls::encoding_opts(/*space_as_plus=*/true))) {
-    if (parameter.key.empty() && !parameter.has_value) continue;
-    if (!target.query.emplace(parameter.key, parameter.value).second)
-      return base::Error{"duplicate query parameter '" + parameter.key + "'"};
+  while (!rest.empty()) {
+    auto parameter = take_until(rest, '&');
+    if (parameter.empty()) continue;
+    const auto name = decoded(take_until(parameter, '='), true);
+    if (!target.query.emplace(name, decoded(parameter, true)).second)
+      return base::Error{"duplicate query parameter '" + name + "'"};
   }
   return target;
 }

@@ -93,8 +93,10 @@ void PortConnection::restart_write_timeout() {
 void PortConnection::flush() {
   const auto bytes = output_.begin_write();
   if (bytes.empty()) return;
-  const auto sent = config_.writes_at_once ? stream_.write_at_once(bytes) : 0;
-  if (sent == bytes.size()) return finish_write({});
+  const auto sent = stream_.write_at_once(bytes);
+  if (sent == bytes.size() && config_.writes_at_once) return finish_write({});
+  if (sent == bytes.size())
+    return boost::asio::post(stream_.executor(), [self = shared_from_this()] { self->finish_write({}); });
   restart_write_timeout();
   stream_.write(boost::asio::buffer(bytes) + sent,
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/redis/key_reads.hpp"
-
 namespace redis {
 
 void WriteCache::remember(TransactionBuffer::Known known) {
@@ -121,16 +119,35 @@ void Execution::read(std::vector<std::string> keys) {
   std::erase_if(keys, [&](const std::string& key) { return std::ranges::binary_search(known, key); });
   if (keys.empty()) return run();
   if (known.size() + keys.size() > lock::kTransactionPartsMax) return end(transaction_too_large());
-  read_keys(calls_, keys, false, [self = shared_from_this()](const KeysRead& read) {
-    if (read.failure) return self->end(*read.failure);
-    self->reads_ += read.is_snapshot ? 1 : 2;
-    try {
-      for (const auto& [name, key] : read.keys) self->buffer_.load(name, key.view ? &*key.view : nullptr);
-    } catch (const LimitExceeded& too_large) {
-      return self->end(too_large.reply);
+  read_from_cluster(
+      keys, std::ranges::all_of(keys, [&](const auto& key) { return shared_.collections.contains(key); }));
+}
+
+void Execution::read_from_cluster(const std::vector<std::string>& keys, bool without_values) {
+  read_keys(calls_, keys, without_values,
+            [self = shared_from_this(), keys, without_values](const KeysRead& read) {
+              if (read.failure) return self->end(*read.failure);
+              const auto lacks_value = [&](const auto& key) {
+                return key.second.view && !self->shared_.collections.find(*key.second.view);
+              };
+              if (without_values && std::ranges::any_of(read.keys, lacks_value))
+                return self->read_from_cluster(keys, false);
+              self->load(read);
+            });
+}
+
+void Execution::load(const KeysRead& read) {
+  reads_ += read.is_snapshot ? 1 : 2;
+  try {
+    for (const auto& [name, key] : read.keys) {
+      if (!key.view) shared_.collections.forget(name);
+      key.view ? buffer_.load(name, *key.view, shared_.collections.decode(*key.view))
+               : buffer_.load(name, nullptr);
     }
-    self->run();
-  });
+  } catch (const LimitExceeded& too_large) {
+    return end(too_large.reply);
+  }
+  run();
 }
 
 void Execution::list(const std::string& prefix, const std::string& from, bool with_types) {
@@ -249,6 +266,7 @@ void Execution::committed(const client::Finished& finished, Reply result) {
     return end(failure_of(only_reads ? client::TimedOut{} : finished.outcome));
   }
   const auto known = buffer_.known_after(*committed);
+  for (const auto& written : known) shared_.collections.forget(written.key);
   fill_in_tokens(result, known);
   for (const auto& one : known) cache_.remember(one);
   end(std::move(result));

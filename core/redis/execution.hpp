@@ -12,6 +12,7 @@
 #include "core/redis/command_calls.hpp"
 #include "core/redis/commands/commands.hpp"
 #include "core/redis/commands/transaction_buffer.hpp"
+#include "core/redis/key_reads.hpp"
 #include "core/redis/shared.hpp"
 
 namespace redis {
@@ -58,6 +59,8 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void await_clock();
   void begin_attempt();
   void read(std::vector<std::string> keys);
+  void read_from_cluster(const std::vector<std::string>& keys, bool without_values);
+  void load(const KeysRead& read);
   // Lists the keys with this prefix, starting at `from`. The type of a key is in its value, which is not
   // kept.
   void list(const std::string& prefix, const std::string& from, bool with_types);

@@ -1,7 +1,6 @@
 #include "core/redis/interpreter.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "core/api/memory.hpp"
@@ -14,27 +13,6 @@ constexpr const char* kScriptCommands[] = {"EVAL", "EVALSHA", "EVAL_RO", "EVALSH
 
 bool is_script(const std::string& name) {
   return std::ranges::find(kScriptCommands, name) != std::end(kScriptCommands);
-}
-
-// No command has a name of this length.
-constexpr std::size_t kNameBytesMax = 20;
-
-bool extends_or_removes(std::string_view command) {
-  static const std::set<std::string> kNames = {"EXPIRE",
-                                               "PEXPIRE",
-                                               "EXPIREAT",
-                                               "PEXPIREAT",
-                                               "DEL",
-                                               "UNLINK",
-                                               "GETDEL",
-                                               "HDEL",
-                                               "LREM",
-                                               "SREM",
-                                               "ZREM",
-                                               "ZREMRANGEBYLEX",
-                                               "ZREMRANGEBYRANK",
-                                               "ZREMRANGEBYSCORE"};
-  return kNames.contains(to_upper(std::string(command.substr(0, kNameBytesMax))));
 }
 
 // The keys of a script follow their count.
@@ -74,18 +52,15 @@ void Interpreter::set_others(lock::RedisPortState others) {
   others_bytes_ = others_ == lock::RedisPortState{} ? 0 : lock::memory_of(lock::Reply(others_));
 }
 
-// Lock libraries renew and release with short scripts that extend or remove something. The first call of such
-// a script is an EVALSHA with an unknown digest, and then a SCRIPT LOAD.
+// The first call of a script is often an EVALSHA with an unknown digest, and then a SCRIPT LOAD.
 bool Interpreter::is_renewal_or_release(const Arguments& args) const {
-  constexpr std::size_t kShortScriptBytes = 2u << 10;
   if (args.size() < 2) return false;
-  const auto name = to_upper(args.front().substr(0, kNameBytesMax));
+  const auto name = to_upper(args.front().substr(0, kCommandNameBytesMax));
   if (name != "SCRIPT" && !is_script(name)) return extends_or_removes(name);
-  const auto* source = name == "SCRIPT"              ? &args.back()
-                       : name.starts_with("EVALSHA") ? scripts_.find(args[1])
-                                                     : &args[1];
-  return !source || (source->size() <= kShortScriptBytes &&
-                     std::ranges::any_of(commands_called_by(*source), extends_or_removes));
+  const auto& script = name == "SCRIPT" ? args.back() : args[1];
+  const bool by_digest = name.starts_with("EVALSHA");
+  const auto* known = by_digest ? scripts_.find(script) : scripts_.find_source(script);
+  return known ? known->renews_or_releases : by_digest || renews_or_releases(script);
 }
 
 bool Interpreter::knows(const std::string& name) {
@@ -121,9 +96,10 @@ Reply Interpreter::run_script(TransactionBuffer& buffer, const Arguments& args, 
   constexpr std::size_t kDigestBytes = 40;
   if (by_digest && args[1].size() != kDigestBytes) return no_script();
   if (auto invalid = check_key_count(args)) return *invalid;
-  const auto* source = by_digest ? scripts_.find(args[1]) : &args[1];
-  if (!source) return no_script();
-  ScriptOptions options{.is_read_only = name.ends_with("_RO")};
+  const auto* known = by_digest ? scripts_.find(args[1]) : scripts_.find_source(args[1]);
+  if (by_digest && !known) return no_script();
+  const auto* source = by_digest ? &known->source : &args[1];
+  ScriptOptions options{.is_read_only = name.ends_with("_RO"), .digest = known ? known->digest : ""};
   if (!by_digest) options.on_compiled = [&] { scripts_.add(account_, *source); };
   options.count_subscribers = [this](const std::string& channel) { return subscribers_.of(channel); };
   const auto keys = keys_needed(args);

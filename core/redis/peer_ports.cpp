@@ -191,8 +191,8 @@ lock::RedisPortState answer_peer(Shared& shared, const lock::AskRedisPort& quest
   auto state = shared.subscribers.select(question);
   std::size_t bytes = 0;
   for (const auto& digest : question.digests) {
-    if (const auto* source = bytes < kScriptBytesMax ? shared.scripts.find(digest) : nullptr)
-      bytes += state.scripts.emplace_back(*source).size();
+    if (const auto* script = bytes < kScriptBytesMax ? shared.scripts.find(digest) : nullptr)
+      bytes += state.scripts.emplace_back(script->source).size();
   }
   if (question.flushes_own_scripts) shared.scripts.flush(question.account);
   if (question.flushes_all_scripts) shared.scripts = {};

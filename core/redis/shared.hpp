@@ -7,6 +7,7 @@
 
 #include "core/redis/blocked_command.hpp"
 #include "core/redis/cluster_clock.hpp"
+#include "core/redis/collection_cache.hpp"
 #include "core/redis/counters.hpp"
 #include "core/redis/event_feed.hpp"
 #include "core/redis/lua/script.hpp"
@@ -25,6 +26,7 @@ struct Shared {
   // Returns a client of this server that may see all keys.
   EventFeed::OpenDriver open_feed;
   ScriptLimits script_limits = {};
+  CollectionCache collections = {};
   Counters counters = {};
   Sentinel sentinel = {};
   ClusterClock clock{loop};

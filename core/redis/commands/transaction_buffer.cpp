@@ -60,9 +60,13 @@ std::size_t TransactionBuffer::memory() const {
 }
 
 void TransactionBuffer::load(const std::string& key, const lock::KeyView* view) {
-  Key& entry = keys_[key] = Key{};
-  if (!view) return;
-  entry = {share(decode(view->value.view())), view->left, view->created, {}, view->revision};
+  keys_[key] = Key{};
+  if (view) load(key, *view, share(decode(view->value.view())));
+}
+
+void TransactionBuffer::load(const std::string& key, const lock::KeyView& view,
+                             std::shared_ptr<const Value> value) {
+  keys_[key] = {std::move(value), view.left, view.created, {}, view.revision};
   check_memory();
 }
 

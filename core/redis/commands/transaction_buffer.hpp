@@ -77,6 +77,8 @@ class TransactionBuffer {
 
   // Like change() and set(), this throws LimitExceeded at kValueMemoryMax.
   void load(const std::string& key, const lock::KeyView* view);
+  // Loads a key with the view's value already decoded. The buffer copies a shared value before it changes it.
+  void load(const std::string& key, const lock::KeyView& view, std::shared_ptr<const Value> value);
   // The keys that have some prefix.
   struct Listing {
     std::vector<std::string> names;  // complete and sorted

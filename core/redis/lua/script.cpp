@@ -624,7 +624,7 @@ Reply ScriptEngine::run(const std::string& source, const Arguments& keys, const 
                         TransactionBuffer& buffer, const Timing& timing, const ScriptOptions& options) {
   return impl_->within_budget(timing.cpu_deadline, [&]() -> Reply {
     lua_State* lua = impl_->lua;
-    const auto digest = digest_of_script(source);
+    const auto digest = options.digest.empty() ? digest_of_script(source) : options.digest;
     lua_pushcfunction(lua, note_error_position);
     const int handler = lua_gettop(lua);
     lua_pushcfunction(lua, run_loaded);

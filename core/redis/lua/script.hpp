@@ -15,6 +15,7 @@ std::string digest_of_script(const std::string& source);
 
 struct ScriptOptions {
   bool is_read_only = false;  // EVAL_RO and EVALSHA_RO
+  std::string digest = {};    // of the source, or empty if the caller does not know it
   // Called before the script runs, unless it is invalid.
   std::function<void()> on_compiled = [] {};
   // Returns the reply of PUBLISH.

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
+
+#include "core/redis/commands/commands.hpp"
 
 namespace redis {
 namespace {
@@ -83,6 +86,30 @@ std::vector<std::string_view> commands_called_by(std::string_view source) {
     }
   }
   return is_indirect ? strings : called;
+}
+
+bool extends_or_removes(std::string_view command) {
+  static const std::set<std::string> kNames = {"EXPIRE",
+                                               "PEXPIRE",
+                                               "EXPIREAT",
+                                               "PEXPIREAT",
+                                               "DEL",
+                                               "UNLINK",
+                                               "GETDEL",
+                                               "HDEL",
+                                               "LREM",
+                                               "SREM",
+                                               "ZREM",
+                                               "ZREMRANGEBYLEX",
+                                               "ZREMRANGEBYRANK",
+                                               "ZREMRANGEBYSCORE"};
+  return kNames.contains(to_upper(std::string(command.substr(0, kCommandNameBytesMax))));
+}
+
+bool renews_or_releases(std::string_view source) {
+  constexpr std::size_t kShortScriptBytes = 2u << 10;
+  return source.size() <= kShortScriptBytes &&
+         std::ranges::any_of(commands_called_by(source), extends_or_removes);
 }
 
 }  // namespace redis

@@ -11,4 +11,11 @@ namespace redis {
 // returned.
 std::vector<std::string_view> commands_called_by(std::string_view source);
 
+// No command has a name of this length.
+inline constexpr std::size_t kCommandNameBytesMax = 20;
+// Returns true if the command extends the life of a key, or removes a key or an element.
+bool extends_or_removes(std::string_view command);
+// Lock libraries renew and release with short scripts that call such a command.
+bool renews_or_releases(std::string_view source);
+
 }  // namespace redis

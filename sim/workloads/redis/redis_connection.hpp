@@ -32,7 +32,9 @@ struct RedisPort {
       agent.loop(),
       cpu_clock,
       [this](client::Config config) { return agent.drivers().open(std::move(config), server); },
-      {.instructions = 2'000}};
+      {.instructions = 2'000},
+      // The workloads' collections are small.
+      redis::CollectionCache({.stored_bytes_min = 0, .memory_max = 4u << 10})};
 };
 
 // Only one coroutine uses a connection. On a closed connection, commands are not sent and get no reply.

@@ -88,6 +88,49 @@ TEST_F(RedisSession, ReadsSeveralKeysWithOneQuery) {
   EXPECT_THAT(received(), ElementsAre("*2 $-1 $1 1 "));
 }
 
+// Returns the reply to a read of the key `h`, a large hash whose field `f` has this text.
+lock::Keys large_hash(std::uint64_t revision, const std::string& text, bool has_value = true) {
+  const auto value = encode(Hash{{"f", text}, {"padding", std::string(8'000, 'x')}});
+  return {
+      {{"h", base::Bytes(has_value ? value : ""), lock::Revision(revision), lock::Revision(1), 1, {}, {}}}};
+}
+
+TEST_F(RedisSession, ReadsOnlyTheRevisionOfALargeCollectionUntilItChanges) {
+  send({"HGET", "h", "f"});
+  EXPECT_FALSE(own->reply<lock::GetKeys>(large_hash(3, "a")).without_values);
+  send({"HGET", "h", "f"});
+  EXPECT_TRUE(own->reply<lock::GetKeys>(large_hash(3, "", false)).without_values);
+  send({"HGET", "h", "f"});
+  EXPECT_TRUE(own->reply<lock::GetKeys>(large_hash(4, "", false)).without_values);
+  EXPECT_FALSE(own->reply<lock::GetKeys>(large_hash(5, "b")).without_values);
+  send({"HGET", "h", "f"});
+  own->reply<lock::GetKeys>(lock::Keys{});
+  EXPECT_THAT(received(), ElementsAre("$1 a ", "$1 a ", "$1 b ", "$-1 "));
+}
+
+TEST_F(RedisSession, KeepsARefusedChangeAndARefusedReadAwayFromADecodedCollection) {
+  send({"HSET", "h", "f", "b"});
+  own->reply<lock::GetKeys>(large_hash(3, "a"));
+  own->reply<lock::Transaction>(lock::refusal(lock::Code::server_busy));
+  send({"HGET", "h", "f"});
+  own->reply<lock::GetKeys>(lock::refusal(lock::Code::anonymous_has_no_rights));
+  send({"HGET", "h", "f"});
+  EXPECT_TRUE(own->reply<lock::GetKeys>(large_hash(3, "", false)).without_values);
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-"), StartsWith("-"), "$1 a "));
+}
+
+TEST(RedisCollectionCache, EvictsTheLeastRecentlyUsedAtItsLimit) {
+  CollectionCache cache({.memory_max = 20'000});
+  const auto view_of = [](const char* key) {
+    auto view = large_hash(3, "a").keys.front();
+    view.key = key;
+    return view;
+  };
+  for (const char* key : {"a", "b", "a", "c"}) cache.decode(view_of(key));
+  EXPECT_TRUE(cache.contains("a") && cache.contains("c"));
+  EXPECT_FALSE(cache.contains("b"));
+}
+
 TEST_F(RedisSession, GivesEachCommandALaterTimeWhileTheClockStandsStill) {
   const Arguments script{"EVAL", "return redis.call('TIME')[2] + 0", "0"};
   loop.jump(5s - loop.now().since_origin + 998us);

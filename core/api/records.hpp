@@ -317,11 +317,14 @@ struct List {
   bool accepts_part = false;  // The reply may omit groups that are unavailable, and then lists them.
   std::optional<NameKind> only = {};
   std::string pool = {};  // With `members`: only those of this pool.
+  // Only the names of the holds, also broken ones, with an entry of this owner, of any account. A server
+  // below level 7 lists the other names too.
+  std::string owner = {};
   bool operator==(const List&) const = default;
   using Replies = OneOf<struct Listing>;
   static constexpr Traits kTraits{};
   static constexpr base::Tag kTag{3, "list"};
-  FIELDS(prefix, after, IGNORABLE_SINCE(3, accepts_part), SINCE(3, only, pool));
+  FIELDS(prefix, after, IGNORABLE_SINCE(3, accepts_part), SINCE(3, only, pool), IGNORABLE_SINCE(7, owner));
 };
 struct Listing {
   std::vector<NameView> names;

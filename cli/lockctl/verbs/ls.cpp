@@ -87,7 +87,8 @@ bool put_owner_first(const Global& global, lock::NameView& view, const std::stri
 int list_names(const Global& global, const List& list) {
   std::vector<std::vector<std::string>> rows;
   PartialReplies replies;
-  const lock::List query{global.full_name(list.prefix), "", true};
+  const lock::List query{
+      .prefix = global.full_name(list.prefix), .after = "", .accepts_part = true, .owner = list.owner};
   const int code = replies.list(global, query, list.consistency, [&](lock::NameView view) {
     if (!list.owner.empty() && !put_owner_first(global, view, list.owner)) return;
     if (list.older_than && (view.holders.empty() || view.holders.front().held_for < *list.older_than)) return;

@@ -262,8 +262,8 @@ void confirm_release(Context& ctx, Token token, SessionId session, std::optional
   };
   if (was_stopped && std::ranges::any_of(at->second.entries, confirms)) owe_delay(ctx, token);
   const auto owed_until = ctx.locks.blocks().at(token).owed_until;
-  auto& entries = ctx.locks.edit_block_entries(token);
-  erase_if(entries, confirms);
+  ctx.locks.remove_block_entries(token, confirms);
+  const auto& entries = ctx.locks.blocks().at(token).entries;
   if (entries.empty()) return lift_block(ctx, token, owed_until);
   if (std::ranges::none_of(entries, &HoldEntry::is_endless)) end_block_with_leases(ctx, token);
 }

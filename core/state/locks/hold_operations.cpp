@@ -202,15 +202,6 @@ void confirm_without_notice(Context& ctx, SessionId session, const Leave& reques
   if (found) confirm_release(ctx, found, session, request.acquire, request.was_stopped);
 }
 
-// The owner's next request must not get an entry that is about to end.
-void mark_released(Context& ctx, const Renew& request) {
-  for (HoldEntry& entry : ctx.locks.edit_hold(request.token).entries) {
-    if (id_of(entry) != request.entry) continue;
-    entry.is_endless = false;
-    entry.terms.owner = {};
-  }
-}
-
 Outcome keep_blocked(Context& ctx, const Caller& caller, const Renew& request) {
   const Block* block = find_broken(ctx.locks, request.name, request.token);
   if (block == nullptr) return NotHeld{};
@@ -340,7 +331,9 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
     const HoldEntry* named = find_entry(ctx, caller, held->entries, request.name, request.entry);
     if (named == nullptr || !named->detached) return NotHeld{};
     confirm_grant(ctx, request.token, request.entry->session, request.entry->acquire);
-    if (request.is_released && ctx.head.rules().leases_released_entries) mark_released(ctx, request);
+    // The owner's next request must not get an entry that is about to end.
+    if (request.is_released && ctx.head.rules().leases_released_entries)
+      ctx.locks.mark_released(request.token, *request.entry);
   } else if (!held->is_detached()) {
     return refusal(Code::renewal_of_attached);
   }

@@ -167,6 +167,7 @@ void LockTable::add_hold(Token token, Hold&& hold, SessionTable& sessions) {
   for (const HoldEntry& entry : hold.entries) {
     if (Session* session = sessions.edit_if_present(entry.session))
       session->entries.try_emplace(entry.acquire, token);
+    count_owned(entry, hold, 1);
   }
   sessions.count_hold(hold, 1);
   CHECK(holds_.try_emplace(token, std::move(hold)).second);
@@ -184,6 +185,7 @@ Hold LockTable::take_hold(Token token, SessionTable& sessions) {
     count_holding(lock.name, -1);
   }
   unlist_entries(hold.entries, sessions);
+  for (const HoldEntry& entry : hold.entries) count_owned(entry, hold, -1);
   sessions.count_hold(hold, -1);
   return hold;
 }
@@ -199,6 +201,7 @@ void LockTable::set_deadline(Token token, Expiry::Kind kind, std::optional<LogTi
 void LockTable::add_entry(Token token, HoldEntry entry, SessionTable& sessions) {
   sessions.edit(entry.session).entries.try_emplace(entry.acquire, token);
   Hold& hold = holds_.edit(token);
+  count_owned(entry, hold, 1);
   hold.entries.push_back(std::move(entry));
   set_deadline(token, Expiry::Kind::entry, hold.entry_end, first_entry_end(hold));
 }
@@ -228,6 +231,7 @@ void LockTable::unlist_entries(const HoldEntries& entries, SessionTable& session
 
 void LockTable::unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions) {
   unlist_entries(removed, sessions);
+  for (const HoldEntry& entry : removed) count_owned(entry, hold, -1);
   set_deadline(token, Expiry::Kind::entry, hold.entry_end, first_entry_end(hold));
   drop_unused_lease(token, hold);
 }
@@ -243,6 +247,16 @@ void LockTable::make_endless(Token token, const DetachedEntry& id) {
     if (DetachedEntry{entry.session, entry.acquire} == id) entry.is_endless = true;
   }
   drop_unused_lease(token, hold);
+}
+
+void LockTable::mark_released(Token token, const DetachedEntry& id) {
+  Hold& hold = holds_.edit(token);
+  for (HoldEntry& entry : hold.entries) {
+    if (DetachedEntry{entry.session, entry.acquire} != id) continue;
+    count_owned(entry, hold, -1);
+    entry.is_endless = false;
+    entry.terms.owner = {};
+  }
 }
 
 void LockTable::extend_lease(Token token, LogTime end) {
@@ -262,6 +276,7 @@ void LockTable::remove_name(Token token, const std::string& name) {
   holders.erase(find_by_token(holders, token));
   count_holding(name, -1);
   Hold& hold = holds_.edit(token);
+  for (const HoldEntry& entry : hold.entries) count_owned(entry, name, -1);
   const auto at = std::ranges::find(hold.locks, name, &Wanted::name);
   if (!hold.slots.empty()) hold.slots.erase(hold.slots.begin() + (at - hold.locks.begin()));
   hold.locks.erase(at);
@@ -272,6 +287,7 @@ void LockTable::add_block(Token token, Block block) {
     insert_by_token(edit_name(block.names[i]).blocked_by, blocked_at(token, block, i));
     count_holding(block.names[i], 1);
   }
+  for (const HoldEntry& entry : block.entries) count_owned(entry, block, 1);
   expiries_.add(expiry_of(token, block));
   CHECK(blocks_.try_emplace(token, std::move(block)).second);
 }
@@ -285,7 +301,30 @@ Block LockTable::take_block(Token token) {
     blocked_by.erase(find_by_token(blocked_by, token));
     count_holding(name, -1);
   }
+  for (const HoldEntry& entry : block.entries) count_owned(entry, block, -1);
   return block;
+}
+
+void LockTable::remove_block_entries(Token token, const std::function<bool(const HoldEntry&)>& matches) {
+  Block& block = blocks_.edit(token);
+  for (const HoldEntry& entry : block.entries) {
+    if (matches(entry)) count_owned(entry, block, -1);
+  }
+  erase_if(block.entries, matches);
+}
+
+void LockTable::count_owned(const HoldEntry& entry, const std::string& name, std::int64_t change) {
+  if (entry.terms.owner.size() == 0) return;
+  auto at = owned_names_.try_emplace({std::string(entry.terms.owner.view()), name}, 0).first;
+  if ((owned_names_.edit(at) += change) == 0) owned_names_.erase(at);
+}
+
+void LockTable::count_owned(const HoldEntry& entry, const Hold& hold, std::int64_t change) {
+  for (const Wanted& lock : hold.locks) count_owned(entry, lock.name, change);
+}
+
+void LockTable::count_owned(const HoldEntry& entry, const Block& block, std::int64_t change) {
+  for (const auto& name : block.names) count_owned(entry, name, change);
 }
 
 void LockTable::add_waiter(const std::string& name, const WaitQueue::Waiter& waiter) {
@@ -524,6 +563,18 @@ void LockTable::check_name_index(const std::string& name, const LockState& lock,
         expected.newests() == lock.queue.newests());
 }
 
+void LockTable::check_owned_names() const {
+  LockTable expected;
+  for (const auto& [token, hold] : holds_) {
+    for (const HoldEntry& entry : hold.entries) expected.count_owned(entry, hold, 1);
+  }
+  for (const auto& [token, block] : blocks_) {
+    for (const HoldEntry& entry : block.entries) expected.count_owned(entry, block, 1);
+  }
+  CHECK(expected.owned_names_.size() == owned_names_.size());
+  for (const auto& [key, count] : expected.owned_names_) CHECK(owned_names_.at(key) == count);
+}
+
 // Finds the index entries of every row, and then counts the entries to show that there are no others.
 void LockTable::check(const SessionTable& sessions, Validator& validator) const {
   std::size_t for_pools = 0, for_owners = 0, unlisted = 0;
@@ -600,6 +651,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
   for (const auto& [name, unused] : awaited_) CHECK(names_.contains(name));
   CHECK(queued == 0 && held == 0 && blocked == 0 && listed == 0 && expiring == expiries_.entries().size());
   CHECK(usage_ == counted(usage_.scopes(), {}));
+  check_owned_names();
   holds_.check();
   blocks_.check();
   names_.check();
@@ -609,7 +661,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
 bool LockTable::shed(std::size_t& budget) {
   return holds_.shed(budget) && blocks_.shed(budget) && names_.shed(budget) && pool_queues_.shed(budget) &&
          awaited_.shed(budget) && unlisted_entries_.shed(budget) && expiries_.shed(budget) &&
-         owner_waiters_.shed(budget);
+         owner_waiters_.shed(budget) && owned_names_.shed(budget);
 }
 
 }  // namespace lock

@@ -4,6 +4,7 @@
 // holds in step. A name stays in the table when it becomes idle, until forget_if_idle() removes it.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -27,6 +28,8 @@ class LockTable {
   using Names = base::CowMap<base::SharedString, LockState, 8>;
   using NameSet = base::CowMap<std::string, bool>;
   using PoolQueues = base::CowMap<std::string, WaitQueue>;
+  // For an owner and a name, the number of that owner's entries in the holds and blocks of the name.
+  using OwnedNames = base::CowMap<std::pair<std::string, std::string>, std::int64_t>;
 
   const Holds& holds() const { return holds_; }
   const Blocks& blocks() const { return blocks_; }
@@ -34,6 +37,7 @@ class LockTable {
   // A request for a pool with members is in the pool's queue, and in the queues of the members it could get.
   const PoolQueues& pool_queues() const { return pool_queues_; }
   const NameSet& awaited_names() const { return awaited_; }
+  const OwnedNames& owned_names() const { return owned_names_; }
   const ExpiryQueue& expiries() const { return expiries_; }
   const UsageCounter& usage() const { return usage_; }
   // These count each name of each hold and block; the second does so as Usage::locks.
@@ -73,6 +77,8 @@ class LockTable {
   void extend_lease(Token token, LogTime end);
   // The hold's lease no longer applies to this detached entry.
   void make_endless(Token token, const DetachedEntry& id);
+  // Turns this entry into one with the hold's lease and without an owner.
+  void mark_released(Token token, const DetachedEntry& id);
   void set_mode(Token token, const std::string& name, const Mode& mode);
   void remove_name(Token token, const std::string& name);
 
@@ -85,6 +91,7 @@ class LockTable {
   void add_block(Token token, Block block);
   Block take_block(Token token);
   HoldEntries& edit_block_entries(Token token) { return blocks_.edit(token).entries; }
+  void remove_block_entries(Token token, const std::function<bool(const HoldEntry&)>& matches);
   void remember_in_block(Token token, EndedEntry entry) {
     remember(blocks_.edit(token).ended, std::move(entry));
   }
@@ -127,6 +134,10 @@ class LockTable {
   UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
   UsageCounter counted_holdings(const QuotaScopes& scopes, const UsageCounter& earlier) const;
   void count_holding(const std::string& name, std::int64_t change);
+  void count_owned(const HoldEntry& entry, const std::string& name, std::int64_t change);
+  void count_owned(const HoldEntry& entry, const Hold& hold, std::int64_t change);
+  void count_owned(const HoldEntry& entry, const Block& block, std::int64_t change);
+  void check_owned_names() const;
   void check_name_index(const std::string& name, const LockState& lock, const SessionTable& sessions) const;
 
   Holds holds_;
@@ -135,6 +146,7 @@ class LockTable {
   NameSet awaited_;  // the names whose queues are not empty
   PoolQueues pool_queues_;
   base::CowMap<std::pair<std::string, std::uint64_t>, SessionId> owner_waiters_;  // by owner and arrival
+  OwnedNames owned_names_;
   base::CowMap<std::pair<SessionId, Sequence>, Token> unlisted_entries_;
   ExpiryQueue expiries_;
   UsageCounter usage_;

@@ -177,6 +177,7 @@ class Page {
   void add(const std::string& name) { add(name, state_.locks.find(name), state_.records.find(name)); }
 
   void add_all(const std::string& prefix) {
+    if (!query_.owner.empty()) return add_owned(prefix);
     if (!query_.only) return add_locks_and_records(prefix, query_.after);
     if (query_.only == NameKind::locks) return add_rows(state_.locks.names(), prefix);
     if (query_.only == NameKind::jobs) return add_rows(state_.jobs.rows(), prefix);
@@ -190,6 +191,7 @@ class Page {
 
  private:
   bool is_wanted(const std::string& name, const LockState* lock, const RecordState* record) const {
+    if (!query_.owner.empty() && !state_.locks.owned_names().contains({query_.owner, name})) return false;
     if (!query_.only) return lock != nullptr || record != nullptr;
     if (query_.only == NameKind::locks) return lock != nullptr;
     if (query_.only == NameKind::jobs) return state_.jobs.find(name) != nullptr;
@@ -201,6 +203,17 @@ class Page {
     for (auto at = query_.after < prefix ? rows.lower_bound(prefix) : rows.upper_bound(query_.after);
          !listing.more && at != rows.end() && std::string_view(at->first).starts_with(prefix); ++at)
       add(at->first);
+  }
+
+  void add_owned(const std::string& prefix) {
+    const auto& rows = state_.locks.owned_names();
+    const auto is_in_range = [&](const auto& key) {
+      return key.first == query_.owner && key.second.starts_with(prefix);
+    };
+    for (auto at = query_.after < prefix ? rows.lower_bound({query_.owner, prefix})
+                                         : rows.upper_bound({query_.owner, query_.after});
+         !listing.more && at != rows.end() && is_in_range(at->first); ++at)
+      add(at->first.second);
   }
 
   void add(const std::string& name, const LockState* lock, const RecordState* record) {

@@ -419,7 +419,7 @@ void Generator::fill(lock::WaitStatus& request) {
 }
 
 void Generator::fill(lock::List& request) {
-  auto& [prefix, after, accepts_part, only, pool] = request;
+  auto& [prefix, after, accepts_part, only, pool, owner] = request;
   accepts_part = percent(30);
   if (memory_.next_page && percent(80)) return void(request = *memory_.next_page);
   prefix = percent(20) ? draw_name(Use::any) : draw_prefix();
@@ -428,6 +428,7 @@ void Generator::fill(lock::List& request) {
   static constexpr lock::NameKind kKinds[] = {locks, jobs, members, members};
   if (percent(40)) only = pick_from(kKinds, random_);
   if (only == members && percent(50)) pool = draw_pool();
+  if (percent(Feature::owners, 20)) owner = draw_owner();
 }
 
 void Generator::fill(lock::CheckHold& request) {

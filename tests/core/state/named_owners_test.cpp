@@ -19,6 +19,12 @@ class NamedOwners : public testing::Test {
   std::optional<EntryList> find(const std::string& owner) {
     return world.machine.entries({"x", {}, owner}, {}, world.now);
   }
+  std::vector<std::string> names_of(const std::string& owner, List query = {}) {
+    query.owner = owner;
+    std::vector<std::string> names;
+    for (const auto& row : world.machine.list(query, world.now, {}).names) names.push_back(row.name);
+    return names;
+  }
 
   World world;
   SessionId first = world.open(Millis(2'000)), second = world.open(Millis(60'000)),
@@ -100,6 +106,40 @@ TEST_F(NamedOwners, ConfirmABreak) {
   EXPECT_THAT(world.ask(second, owned_by("a")), is<Queued>());
   EXPECT_THAT(world.ask(third, release_of_owner("x", find("a").value())), is<Released>());
   EXPECT_TRUE(world.has(second, Sequence(2)));
+}
+
+TEST_F(NamedOwners, ListOnlyTheirOwnNames) {
+  using testing::ElementsAre;
+  auto several = owned_by("a", Shared{}), other = owned_by("ab");
+  several.locks = {{"p/1"}, {"p/2"}, {"x", Shared{}}};
+  other.locks = {{"p/3"}};
+  take(first, owned_by("b", Shared{}));
+  take(second, several);
+  take(third, other);
+  world.take(third, "p/4");
+  EXPECT_THAT(names_of("a"), ElementsAre("p/1", "p/2", "x"));
+  EXPECT_THAT(names_of("a", {"p/", ""}), ElementsAre("p/1", "p/2"));
+  EXPECT_THAT(names_of("a", {"", "p/1"}), ElementsAre("p/2", "x"));
+  EXPECT_THAT(names_of("c"), ElementsAre());
+  ASSERT_THAT(world.ask(third, release_of_owner("x", find("a").value())), is<Released>());
+  EXPECT_THAT(names_of("a"), ElementsAre());
+  EXPECT_THAT(names_of("b"), ElementsAre("x"));
+}
+
+TEST_F(NamedOwners, ListABrokenHoldUntilTheyReleaseIt) {
+  const auto token = take(first, owned_by("a")).token;
+  ASSERT_THAT(world.ask(second, Break{"x", token, "stuck"}), is<Broken>());
+  EXPECT_THAT(names_of("a"), testing::ElementsAre("x"));
+  ASSERT_THAT(world.ask(third, release_of_owner("x", find("a").value())), is<Released>());
+  EXPECT_TRUE(world.machine.state().locks.owned_names().empty());
+}
+
+TEST_F(NamedOwners, DoNotListAnEntryThatOnlyWaitsForItsWork) {
+  const auto token = take(first, owned_by("a")).token;
+  const DetachedEntry entry{first, world.last(first)};
+  const Renew renewal{.name = "x", .token = token, .ttl = Millis(5'000), .entry = entry, .is_released = true};
+  ASSERT_THAT(world.ask(second, renewal), is<Renewed>());
+  EXPECT_THAT(names_of("a"), testing::ElementsAre());
 }
 
 TEST_F(NamedOwners, AreRefusedIfTooLongOrWithoutALease) {

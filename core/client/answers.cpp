@@ -34,7 +34,12 @@ bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
             if (auto* numbered = window_.find(f.sequence)) numbered->asked.reset();
             return true;
           },
-          [&](const ForCall& f) { return answer_call(turn, f.call, reply); },
+          [&](const ForCall& f) {
+            const Call* call = calls_.find(f.call);
+            return call != nullptr && base::holds_alternative<lock::Query>(call->question)
+                       ? answer_query(turn, f, reply)
+                       : answer_call(turn, f.call, reply);
+          },
       },
       sent.purpose);
 }
@@ -45,8 +50,7 @@ bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Rep
   // The reply is to the read that precedes an early request. If that is refused, no request is sent early.
   if (has_majority || (last_session_ && !early_ && base::holds_alternative<lock::Refused>(reply))) {
     if (!session_.opening() || !last_session_) return true;
-    const auto seed = config_.seed ^ static_cast<std::uint64_t>(turn.now.since_origin.count());
-    if (has_majority) early_ = Early{base::Random(seed, config_.who).next() | 1U, *last_session_, turn.now};
+    if (has_majority) allow_early_request(turn.now);
     last_session_.reset();
     opening_asked_.reset();
     return true;
@@ -159,15 +163,25 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
   return true;
 }
 
+bool Client::answer_query(Turn& turn, const ForCall& asked, const lock::Reply& reply) {
+  Call& call = calls_.at(asked.call);
+  const auto& query = base::get<lock::Query>(call.question);
+  if (!fits(query, reply)) return false;
+  if (lock::is_interim(reply)) return answer_watch(turn, asked.call, call, reply);
+  if (asked.is_early && !is_complete_at_baseline(reply)) {
+    calls_.set_asked(asked.call, std::nullopt);
+    return true;
+  }
+  if (config_.is_short_lived && call.consistency == lock::Consistency::linearizable &&
+      may_precede_hello(query) && !base::holds_alternative<lock::Refused>(reply))
+    majority_shown_ = turn.now;
+  finish(turn, asked.call, reply);
+  return true;
+}
+
 bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {
   Call* found = calls_.find(id);
   if (found == nullptr) return true;
-  if (const auto* query = base::get_if<lock::Query>(&found->question)) {
-    if (!fits(*query, reply)) return false;
-    if (lock::is_interim(reply)) return answer_watch(turn, id, *found, reply);
-    finish(turn, id, reply);
-    return true;
-  }
   if (const auto* admin = base::get_if<lock::Admin>(&found->question)) {
     if (!fits(*admin, reply)) return false;
     // An earlier copy may have done it, and with it what this one is refused for.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/api/footprint.hpp"
+#include "core/api/memory.hpp"
 #include "core/base/check.hpp"
 #include "core/base/cluster_family.hpp"
 #include "core/base/overload.hpp"
@@ -20,10 +21,12 @@ static_assert(Tuning{}.window == lock::Limits{}.replies_per_session);
 
 // Returns true for requests that are small, and that leave at most a lease if their client never learns the
 // session's id, which it needs to cancel them. A Once would use up an attempt. A write cannot be canceled.
-static bool may_go_early(const lock::Operation& operation) {
+static bool may_go_early(const lock::Operation& operation, bool is_short_lived) {
   constexpr std::size_t kEarlyValueBytesMax = 4096;
   if (const auto* set = base::get_if<lock::SetStatus>(&operation))
     return set->value.size() <= kEarlyValueBytesMax;
+  if (base::holds_alternative<lock::Transaction>(operation))
+    return is_short_lived && lock::memory_of(operation) <= kEarlyValueBytesMax;
   if (const auto* acquire = base::get_if<lock::Acquire>(&operation))
     return acquire->lock_delay == lock::Millis(0);
   return base::holds_alternative<lock::Release>(operation) || base::holds_alternative<lock::Renew>(operation);
@@ -99,7 +102,51 @@ const lock::Operation* Client::first_operation() {
 // A history can judge the request of a nested session only if it has that session's id.
 bool Client::may_send_early() {
   const auto* first = session_.opening() ? first_operation() : nullptr;
-  return first != nullptr && may_go_early(*first) && runs_under() == Ancestry{} && !closing();
+  return first != nullptr && may_go_early(*first, config_.is_short_lived) && runs_under() == Ancestry{} &&
+         !closing();
+}
+
+// A read need not wait for the hello. Level 1 cannot ask a follower to forward it, and a cluster with several
+// groups takes no early requests. A server below the baseline level closes the connection at a first query,
+// so only the first link carries one, and the next learns the reason.
+void Client::choose_first_read(Connect& connect) {
+  first_query_ = {};
+  first_read_ = 0;
+  const bool may_query = config_.is_short_lived && last_wire_call_ == 0;
+  if (may_query && session_.none() && calls_.count(Kind::query) == 1) {
+    const CallId id = calls_.list(Kind::query).front();
+    const Call& call = calls_.at(id);
+    const auto& query = base::get<lock::Query>(call.question);
+    if (call.consistency != lock::Consistency::linearizable || !may_precede_hello(query)) return;
+    first_query_ = id;
+    connect.first_query = query;
+  } else if (early_ || !may_send_early() || !routes_.ranges().locations().empty()) {
+    return;
+  } else if (link_.passes_on()) {
+    if (!may_query) return;
+    connect.first_query = lock::GetSettings{};
+  }
+  connect.pass_on = link_.passes_on();
+  first_read_ = connect.first_read = ++last_wire_call_;
+}
+
+void Client::await_first_read(Instant now) {
+  const auto read = std::exchange(first_read_, 0);
+  const CallId query = std::exchange(first_query_, {});
+  if (read == 0) return;
+  if (query) {
+    if (calls_.find(query) == nullptr) return;
+    inflight_.emplace(read, Sent{ForCall{query, true}, {}});
+    calls_.set_asked(query, asked_now(now, true));
+  } else if (last_session_ && may_send_early()) {
+    inflight_.emplace(read, Sent{ForOpening{now}, {}});
+    opening_asked_ = asked_now(now, true);
+  }
+}
+
+void Client::allow_early_request(Instant now) {
+  const auto seed = config_.seed ^ static_cast<std::uint64_t>(now.since_origin.count());
+  early_ = Early{base::Random(seed, config_.who).next() | 1U, last_session_.value(), now};
 }
 
 void Client::open_session(Turn& turn) {
@@ -117,8 +164,11 @@ void Client::open_session(Turn& turn) {
   const bool is_suitable = may_send_early();
   // A leader without a majority would append the request, and might commit it after the client has given up.
   // A read shows that there is a majority, and needs no disk.
-  if (last_session_ && !early_ && is_suitable)
-    return send(turn, ForOpening{turn.now}, lock::Query(lock::GetSettings{}));
+  if (last_session_ && !early_ && is_suitable) {
+    if (!majority_shown_ || turn.now > *majority_shown_ + config_.first_reply_timeout)
+      return send(turn, ForOpening{turn.now}, lock::Query(lock::GetSettings{}));
+    allow_early_request(turn.now);
+  }
   last_session_.reset();
   if (early_ && early_->copies == 0) {
     if (!is_suitable) early_.reset();

@@ -103,10 +103,8 @@ void Client::connected(Turn& turn, const Connected& connected) {
   last_session_ = connected.last_session;
   const bool is_another = cluster_ && connected.cluster && cluster_ != connected.cluster;
   if (connected.cluster) cluster_ = connected.cluster;
-  if (const auto read = std::exchange(first_read_, 0); read != 0 && last_session_ && may_send_early()) {
-    inflight_.emplace(read, Sent{ForOpening{turn.now}, {}});
-    opening_asked_ = asked_now(turn.now, true);
-  }
+  majority_shown_.reset();
+  await_first_read(turn.now);
   if (!is_another) return;
   routes_.ranges().clear();
   if (session_.open() || early_) session_gone(turn, false);
@@ -263,12 +261,7 @@ void Client::run_link(Turn& turn) {
   }
   const auto before = turn.effects.connects.size();
   link_.run(turn.now, wanted(), turn.effects);
-  if (turn.effects.connects.size() == before) return;
-  // The read that precedes an early request need not wait for the hello. Level 1 cannot ask a follower to
-  // forward it, and a cluster with several groups takes no early requests.
-  const bool reads =
-      !early_ && may_send_early() && !link_.passes_on() && routes_.ranges().locations().empty();
-  first_read_ = turn.effects.connects.back().first_read = reads ? ++last_wire_call_ : 0;
+  if (turn.effects.connects.size() != before) choose_first_read(turn.effects.connects.back());
 }
 
 // What is answered at once, so that the connection can go again: a full server has places for it.

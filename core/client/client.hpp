@@ -96,6 +96,7 @@ class Client {
   };
   struct ForCall {
     CallId call;
+    bool is_early = false;  // It is Connect::first_query.
   };
   using Purpose = base::Variant<ForOpening, ForKeepAlive, ForProbe, ForSequence, ForCall>;
   struct Sent {
@@ -160,6 +161,9 @@ class Client {
   Instant no_repeat_before() const { return overdue_ ? overdue_->until : Instant(); }
   Instant repeat_at(const Asked& asked) const;
   void link_lost(Turn& turn);
+  void choose_first_read(Connect& connect);
+  void await_first_read(Instant now);
+  void allow_early_request(Instant now);
 
   // routing.cpp: names of several groups.
   void lose_direct(Turn& turn, LinkId link);
@@ -172,6 +176,7 @@ class Client {
   bool answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock::Reply& reply);
   bool answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct, const lock::Reply& reply);
   bool answer_call(Turn& turn, CallId id, const lock::Reply& reply);
+  bool answer_query(Turn& turn, const ForCall& asked, const lock::Reply& reply);
   bool answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply);
   void not_proposed(const Purpose& purpose);
   bool forget_early_request();
@@ -209,6 +214,8 @@ class Client {
   std::optional<Early> early_;          // likewise
   std::optional<lock::SessionId> last_session_;  // from the link's hello, until it is used
   std::uint64_t first_read_ = 0;                 // Connect::first_read, until the link is up
+  CallId first_query_;                           // the call of Connect::first_query, likewise
+  std::optional<Instant> majority_shown_;        // by the last reply to a query on this link
   bool is_session_temporary_ = false;
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::optional<Overdue> overdue_;

@@ -51,6 +51,20 @@ bool only_asks(const lock::Admin& request) {
          base::holds_alternative<lock::AskRedisPort>(request);
 }
 
+static_assert(base::kLevelNewest == base::kLevelSeventh, "check a new level against these two functions");
+bool may_precede_hello(const lock::Query& query) {
+  constexpr std::size_t kBytesMax = 4096;
+  const bool is_known =
+      base::holds_alternative<lock::GetEntries>(query) || base::holds_alternative<lock::CheckHold>(query) ||
+      base::holds_alternative<lock::GetStatus>(query) || base::holds_alternative<lock::GetKeys>(query);
+  return is_known && lock::memory_of(query) <= kBytesMax;
+}
+
+bool is_complete_at_baseline(const lock::Reply& reply) {
+  if (const auto* view = base::get_if<lock::NameView>(&reply)) return !view->job;
+  return is_one_of<lock::EntryList, lock::NotHeld, lock::HoldStands, lock::Keys>(reply);
+}
+
 std::size_t memory_of(const Question& question) {
   if (const auto* operation = base::get_if<lock::Operation>(&question)) return lock::memory_of(*operation);
   const auto* query = base::get_if<lock::Query>(&question);

@@ -21,6 +21,11 @@ std::vector<std::string> names_granted(const lock::Operation& operation,
 // Whether it only asks: it has no effect, so its outcome is never in doubt, and its answer is due at once.
 bool only_asks(const lock::Admin& request);
 
+// Returns true if the query is small, and loses nothing at the baseline level, which every server reads.
+bool may_precede_hello(const lock::Query& query);
+// Returns false if a newer level could add something to this reply to such a query.
+bool is_complete_at_baseline(const lock::Reply& reply);
+
 // See lock::memory_of().
 std::size_t memory_of(const Question& question);
 

@@ -78,6 +78,9 @@ struct Config {
   // client may have taken over the hold. A resumed session always behaves like this.
   bool keeps_late_grants = false;
   bool is_temporary = false;  // See lock::OpenSession.
+  // The client makes few calls, so its start counts. Its first query travels with the hello, a query can be
+  // the read that precedes an early request, and a small transaction can be that request.
+  bool is_short_lived = false;
   std::uint64_t seed = 0;
   // The bound on a clock's rate error, rho of the lease rule, in parts per million.
   std::uint32_t clock_error_ppm = 500;
@@ -170,6 +173,12 @@ struct Connect {
   // Unless this is 0, a linearizable GetSettings with this call number follows the hello at once. It is
   // encoded at level 1, so that a server that is too old keeps the connection until its hello has arrived.
   std::uint64_t first_read = 0;
+  // Replaces that GetSettings on a client's first link, and is encoded at the baseline level.
+  std::optional<lock::Query> first_query = {};
+  bool pass_on = false;  // of that query, as in a Send
+
+  lock::Query read() const { return first_query.value_or(lock::GetSettings{}); }
+  base::Level level_of_read() const { return first_query ? base::kLevelBaseline : base::kLevelFirst; }
 };
 struct Close {
   LinkId link;

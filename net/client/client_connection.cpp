@@ -27,8 +27,10 @@ ClientConnection::ClientConnection(boost::asio::io_context& io, Turn& turn, cons
       handlers_(std::move(handlers)),
       hello_timer_(io) {}
 
-void ClientConnection::open(const std::string& text, std::uint64_t first_read) {
-  first_read_ = first_read;
+void ClientConnection::open(const std::string& text, const std::optional<wire::ClientRequest>& first_read,
+                            base::Level level) {
+  if (first_read)
+    first_read_ = wire::encode_frame(wire::FrameType::request, wire::encode(*first_read, level), level);
   if (security_.connect_in_process) return enter();
   auto endpoint = parse_client_endpoint(text);
   if (!endpoint)
@@ -85,12 +87,8 @@ void ClientConnection::connected(Socket socket) {
 }
 
 void ClientConnection::send_first_read() {
-  if (first_read_ == 0) return;
-  const wire::ClientRequest read{first_read_, lock::Consistency::linearizable,
-                                 lock::Query(lock::GetSettings{})};
-  const auto frame =
-      wire::encode_frame(wire::FrameType::request, wire::encode(read, base::kLevelFirst), base::kLevelFirst);
-  channel_ ? void(channel_->send(frame)) : connection_->send(frame);
+  if (first_read_.empty()) return;
+  channel_ ? void(channel_->send(first_read_)) : connection_->send(first_read_);
 }
 
 // Where an answer waits to be read, it is this process that is late.

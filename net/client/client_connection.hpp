@@ -44,8 +44,9 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
                    Handlers handlers);
 
   // Never calls back from within. Security::plain_too: plainly where that server speaks no TLS.
-  // `first_read` is client::Connect's.
-  void open(const std::string& endpoint, std::uint64_t first_read = 0);
+  // `first_read` follows the hello at once, encoded at `level`. See client::Connect.
+  void open(const std::string& endpoint, const std::optional<wire::ClientRequest>& first_read = {},
+            base::Level level = base::kLevelFirst);
   // Only once connected. A server that knows nothing of such a request isn't asked: answers what it knows
   // then.
   std::optional<base::Level> send(const wire::ClientRequest& request);
@@ -70,7 +71,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   Turn& turn_;
   Security security_;
   Endpoint endpoint_;
-  std::uint64_t first_read_ = 0;
+  std::string first_read_;  // its frame, or empty
   base::Duration patience_;
   std::optional<base::Instant> hello_awaited_since_;
   base::Duration round_trip_{0};

@@ -202,7 +202,10 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
   const auto connection =
       std::make_shared<ClientConnection>(io, turn, security, connect_timeout.current(), std::move(handlers));
   connections.emplace(link, connection);
-  connection->open(wanted.endpoint, wanted.first_read);
+  std::optional<wire::ClientRequest> read;
+  if (wanted.first_read != 0)
+    read = {wanted.first_read, lock::Consistency::linearizable, wanted.read(), wanted.pass_on};
+  connection->open(wanted.endpoint, read, wanted.level_of_read());
 }
 
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {

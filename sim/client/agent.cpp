@@ -52,6 +52,7 @@ void Agent::reconnect(std::optional<Place> server, client::Ancestry ancestry) {
   if (made_.shows_key) key_ = newest_key();
   if (parent_ != nullptr) {
     config.leader = host_->cached_leader;
+    config.is_short_lived = true;
     links_.take_connect_timeout(config);
   }
   machine_.protocol.emplace(std::move(config));

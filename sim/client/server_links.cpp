@@ -71,8 +71,8 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
     if (wanted.is_direct) machine_.count("shortcuts");
     if (wanted.first_read != 0) {
       send_request(connection,
-                   {wanted.first_read, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})},
-                   base::kLevelFirst);
+                   {wanted.first_read, lock::Consistency::linearizable, wanted.read(), wanted.pass_on},
+                   wanted.level_of_read());
     }
   }
   std::vector<client::Unsayable> unsupported;

@@ -58,6 +58,7 @@ std::uint64_t client_hash(const std::vector<std::string>& endpoints) {
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                          const std::string& doing) {
   auto config = net::client_config(endpoints, session_ttl, doing);
+  config.is_short_lived = true;
   config.leader = last_leader(endpoints);
   config.locations = last_locations(endpoints);
   return config;

@@ -57,6 +57,11 @@ int request_once(const Global& global, const OneShot& request,
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  return request_once(global, request, cluster, on_reply);
+}
+
+int request_once(const Global& global, const OneShot& request, ClusterClient& cluster,
+                 const std::function<int(const lock::Reply&)>& on_reply) {
   std::optional<StallNotice> stall_notice;
   // A query with its own timeout waits for a change, or is only an aside.
   if (base::holds_alternative<lock::Query>(request.question) && !request.within &&

@@ -25,6 +25,9 @@ struct OneShot {
 // an error too: 124 if the request was certainly not applied in time, 120 if the outcome is unknown.
 int request_once(const Global& global, const OneShot& request,
                  const std::function<int(const lock::Reply&)>& on_reply);
+// Does the same through a client that the caller may have used already.
+int request_once(const Global& global, const OneShot& request, ClusterClient& cluster,
+                 const std::function<int(const lock::Reply&)>& on_reply);
 
 // Handles the outcome of a request that was already sent through `cluster`, in the same way.
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,

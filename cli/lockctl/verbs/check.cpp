@@ -29,10 +29,12 @@ struct Check : Hold {
 };
 
 int execute(const Global& global, const Check& check) {
-  return with_token(global, check, [&](const Hold& hold, const lock::EntryList&) {
+  const auto doing = "check " + check.name;
+  const auto send = [&](const Hold& hold, const lock::EntryList&, ClusterClient& cluster) {
     const lock::Query query = lock::CheckHold{global.full_name(hold.name), hold.token};
-    return report_lease(global, hold, {"check " + hold.name, query, {}, check.consistency});
-  });
+    return report_lease(global, hold, {doing, query, {}, check.consistency}, cluster);
+  };
+  return with_token(global, check, doing, send);
 }
 
 struct CheckFlags : HoldFlags {

@@ -3,7 +3,6 @@
 #include <ranges>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -73,14 +72,11 @@ client::Outcome downgrade_own_entry(const Global& global, ClusterClient& cluster
   return servers.ask(lock::Operation(request));
 }
 
-int downgrade_found(const Global& global, const Hold& downgrade) {
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+int downgrade_found(const Global& global, const Hold& downgrade, ClusterClient& cluster) {
   const lock::Downgrade operation{global.full_name(downgrade.name), downgrade.token};
   const OneShot request{.doing = "downgrade " + downgrade.name,
                         .question = lock::Operation(operation),
                         .refused_code = cli::kNo};
-  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   return conclude(
       global, request, cluster, downgrade_own_entry(global, cluster, operation),
       [&](const lock::Reply& reply) -> int {
@@ -96,10 +92,11 @@ int downgrade_found(const Global& global, const Hold& downgrade) {
 }
 
 int execute(const Global& global, const Downgrade& downgrade) {
-  return with_token(global, downgrade, [&](const Hold& hold, const lock::EntryList&) {
+  const auto send = [&](const Hold& hold, const lock::EntryList&, ClusterClient& cluster) {
     log_downgrade(hold.token);
-    return downgrade_found(global, hold);
-  });
+    return downgrade_found(global, hold, cluster);
+  };
+  return with_token(global, downgrade, "downgrade " + downgrade.name, send);
 }
 
 struct DowngradeFlags : HoldFlags {

@@ -56,11 +56,8 @@ namespace {
 
 // Returns the exit code of a failure. A token from the environment stays if the script has no hold, so that
 // its own request reports why.
-std::optional<int> find_own_token(const Global& global, Hold& hold) {
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+std::optional<int> find_own_token(const Global& global, Hold& hold, ClusterClient& cluster) {
   const OneShot request{"find the hold of " + hold.name, {}};
-  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   LocalShell shell(cluster.for_shell(global.timeout));
   shell.include_ancestors();
   const auto outcome = holder::find_own_hold(shell, global.full_name(hold.name), hold.token).run();
@@ -83,12 +80,16 @@ OneShot request_for_owner(const Global& global, const Hold& hold) {
           .refusal_context = "cannot use the hold of the owner " + hold.owner + " on " + hold.name + ": "};
 }
 
-int with_token(const Global& global, Hold hold, const UseOfHold& use) {
-  if (const auto code = has_certain_token(hold) ? std::nullopt : find_own_token(global, hold)) return *code;
-  if (hold.owner.empty()) return use(hold, {});
+int with_token(const Global& global, Hold hold, const std::string& doing, const UseOfHold& use) {
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  ClusterClient cluster(endpoints.value(), kSessionTtl, doing);
+  if (const auto code = has_certain_token(hold) ? std::nullopt : find_own_token(global, hold, cluster))
+    return *code;
+  if (hold.owner.empty()) return use(hold, {}, cluster);
   std::optional<lock::EntryList> found;
   const int code =
-      request_once(global, request_for_owner(global, hold), [&](const lock::Reply& reply) -> int {
+      request_once(global, request_for_owner(global, hold), cluster, [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply))
           return print_not_held(global, hold, hold.name + " is not held by the owner " + hold.owner);
         if (!base::holds_alternative<lock::EntryList>(reply)) return unexpected(reply);
@@ -97,7 +98,7 @@ int with_token(const Global& global, Hold hold, const UseOfHold& use) {
       });
   if (!found) return code;
   hold.token = found->token;
-  return use(hold, *found);
+  return use(hold, *found, cluster);
 }
 
 namespace {
@@ -117,9 +118,10 @@ void print_time_left(const Global& global, const Hold& hold, lock::Millis left, 
 
 }  // namespace
 
-int report_lease(const Global& global, const Hold& hold, const OneShot& request) {
-  return report_lease(global, hold,
-                      [&](const OnLeaseReply& on_reply) { return request_once(global, request, on_reply); });
+int report_lease(const Global& global, const Hold& hold, const OneShot& request, ClusterClient& cluster) {
+  return report_lease(global, hold, [&](const OnLeaseReply& on_reply) {
+    return request_once(global, request, cluster, on_reply);
+  });
 }
 
 int report_lease(const Global& global, const Hold& hold,

@@ -104,6 +104,7 @@ bool is_own_note(const HoldNote& note) {
 
 // The script has learned that it holds nothing, so its later writes are no longer those of a holder.
 int report_not_released(const Global& global, const Release& release) {
+  if (release.tells_name && !release.token) return cli::kNo;
   const auto name = global.full_name(release.name);
   if (const auto notes = notes_above(name); !notes.empty() &&
                                             (!release.token || release.token == notes.front().token) &&
@@ -215,7 +216,7 @@ struct ReleaseFlags : HoldFlags {
       if (owner.empty() || !token.empty()) throw UsageError("without NAME, give only --owner ID");
       check_owner(owner);
       return [global, owner = owner, now = now, is_canceled = is_canceled] {
-        return release_all(global, owner, [&](const Hold& hold, const lock::EntryList&) {
+        return release_all(global, owner, [&](const Hold& hold) {
           return execute(global, Release{hold, now, is_canceled, /*tells_name=*/true});
         });
       };

@@ -11,6 +11,7 @@
 namespace lockctl {
 namespace {
 
+// A server below level 7 lists the locks of all owners.
 // A listing shows only the first holders and the first owner of each. A broken hold waits for its owner too.
 bool may_belong_to(const lock::NameView& view, const std::string& owner) {
   const auto may_be_owned = [&](const lock::Holder& holder) {
@@ -20,26 +21,13 @@ bool may_belong_to(const lock::NameView& view, const std::string& owner) {
          std::ranges::any_of(view.holders, may_be_owned);
 }
 
-// Returns kNo without a message if the owner does not hold the name.
-int release_if_owned(const Global& global, Hold hold, const UseOfHold& release) {
-  lock::EntryList found;
-  const int code =
-      request_once(global, request_for_owner(global, hold), [&](const lock::Reply& reply) -> int {
-        if (base::holds_alternative<lock::NotHeld>(reply)) return cli::kNo;
-        if (!base::holds_alternative<lock::EntryList>(reply)) return unexpected(reply);
-        found = base::get<lock::EntryList>(reply);
-        return cli::kYes;
-      });
-  if (code != cli::kYes) return code;
-  hold.token = found.token;
-  return release(hold, found);
-}
-
 }  // namespace
 
-int release_all(const Global& global, const std::string& owner, const UseOfHold& release) {
+int release_all(const Global& global, const std::string& owner,
+                const std::function<int(const Hold&)>& release) {
   lock::List query{global.full_name(""), "", true};
   query.only = lock::NameKind::locks;
+  query.owner = owner;
   std::vector<std::string> names;
   PartialReplies replies;
   const int listed =
@@ -54,7 +42,7 @@ int release_all(const Global& global, const std::string& owner, const UseOfHold&
   if (listed != cli::kYes) return listed;
   int result = cli::kNo;
   for (const auto& name : names) {
-    const int code = release_if_owned(global, {.name = name, .token = {}, .owner = owner}, release);
+    const int code = release({.name = name, .token = {}, .owner = owner});
     // The first failure stands.
     if (code != cli::kNo && (result == cli::kNo || result == cli::kYes)) result = code;
   }

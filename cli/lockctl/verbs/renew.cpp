@@ -1,5 +1,4 @@
 // lockctl renew: extends the lease of a detached hold.
-#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
@@ -41,13 +40,11 @@ OneShot renewal(const Global& global, const Hold& hold, lock::Millis ttl) {
 
 // The entries are read during a renewal by the default lease, so that only a longer one needs a second
 // commit.
-int renew_as_acquired(const Global& global, const Hold& hold, const OnLeaseReply& on_reply) {
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+int renew_as_acquired(const Global& global, const Hold& hold, ClusterClient& cluster,
+                      const OnLeaseReply& on_reply) {
   const auto request = renewal(global, hold, client::kDefaultLease);
   std::optional<client::Outcome> entries;
   bool has_entries = false;
-  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   // Only a client's first request travels with the one that opens its session.
   auto outcome = cluster.await_result<client::Outcome>([&](const auto& done) {
     cluster.begin(request.question, global.timeout,
@@ -70,21 +67,23 @@ int renew_as_acquired(const Global& global, const Hold& hold, const OnLeaseReply
 }
 
 int execute(const Global& global, const Renew& renew) {
-  if (renew.is_stopping) {
-    const lock::Renew report{.name = global.full_name(renew.name),
-                             .token = renew.token,
-                             .ttl = renew.ttl.value_or(client::kDefaultLease),
-                             .is_stopping = true};
-    return report_lease(global, renew, {"renew " + renew.name, lock::Operation(report)});
-  }
-  return with_token(global, renew, [&](const Hold& hold, const lock::EntryList& owned) {
+  const auto doing = "renew " + renew.name;
+  const auto send = [&](const Hold& hold, const lock::EntryList& owned, ClusterClient& cluster) {
+    if (renew.is_stopping) {
+      const lock::Renew report{.name = global.full_name(hold.name),
+                               .token = hold.token,
+                               .ttl = renew.ttl.value_or(client::kDefaultLease),
+                               .is_stopping = true};
+      return report_lease(global, hold, {doing, lock::Operation(report)}, cluster);
+    }
     if (renew.ttl || !owned.entries.empty())
       return report_lease(global, hold,
-                          renewal(global, hold, renew.ttl.value_or(client::lease_to_renew(owned))));
+                          renewal(global, hold, renew.ttl.value_or(client::lease_to_renew(owned))), cluster);
     return report_lease(global, hold, [&](const OnLeaseReply& on_reply) {
-      return renew_as_acquired(global, hold, on_reply);
+      return renew_as_acquired(global, hold, cluster, on_reply);
     });
-  });
+  };
+  return with_token(global, renew, doing, send);
 }
 
 struct RenewFlags : HoldFlags {

@@ -14,7 +14,6 @@
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
@@ -79,19 +78,15 @@ base::Variant<std::optional<lock::Token>, client::Outcome> find_noted_token(cons
                                                                             const std::string& name) {
   const auto notes = notes_above(name);
   if (notes.empty()) return std::optional<lock::Token>();
-  // Any reply identifies the cluster.
-  auto outcome = cluster.ask(lock::Query(lock::GetHealth{}), global.timeout).outcome;
+  // Any reply identifies the cluster, and this query travels with the hello.
+  auto outcome = cluster.ask(lock::Query(lock::CheckHold{name, notes.front().token}), global.timeout).outcome;
   if (!holder::has_reply(outcome)) return outcome;
   const auto its = std::ranges::find(notes, base::family_of(cluster.driver().cluster()),
                                      [](const HoldNote& note) { return base::family_of(note.cluster); });
   return its == notes.end() ? std::nullopt : std::optional(its->token);
 }
 
-int write_record(const Global& global, SetStatus set) {
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  const OneShot request{"status --set " + set.name, {}};
-  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+int write_record(const Global& global, SetStatus set, const OneShot& request, ClusterClient& cluster) {
   const bool is_token_given = set.token.has_value();
   if (!is_token_given) {
     const auto found = find_noted_token(global, cluster, global.full_name(set.name));
@@ -121,11 +116,12 @@ int write_record(const Global& global, SetStatus set) {
 
 // Both return the exit code.
 int execute(const Global& global, SetStatus set) {
-  if (set.owner.empty()) return write_record(global, set);
-  return with_token(global, {set.name, {}, true, set.owner}, [&](const Hold& hold, const lock::EntryList&) {
-    set.token = hold.token;
-    return write_record(global, set);
-  });
+  const OneShot request{"status --set " + set.name, {}};
+  const auto write = [&](const Hold& hold, const lock::EntryList&, ClusterClient& cluster) {
+    if (!set.owner.empty()) set.token = hold.token;
+    return write_record(global, set, request, cluster);
+  };
+  return with_token(global, {set.name, {}, true, set.owner}, request.doing, write);
 }
 
 int execute(const Global& global, const ClearStatus& clear) {

@@ -50,7 +50,15 @@ void add_mark(pid_t pid, const cli::Process& script) {
 }
 
 bool has_mark(pid_t pid, const cli::Process& script) {
-  for (auto marks = marks_in(limit_of(pid)); marks != 0; marks >>= kMarkBits) {
+  return is_marked_by(marks_of(pid), script);
+}
+
+std::uint64_t marks_of(pid_t pid) {
+  return marks_in(limit_of(pid));
+}
+
+bool is_marked_by(std::uint64_t marks, const cli::Process& script) {
+  for (; marks != 0; marks >>= kMarkBits) {
     if ((marks & kMarkMask) == mark_for(script)) return true;
   }
   return false;

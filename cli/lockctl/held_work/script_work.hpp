@@ -5,6 +5,7 @@
 // descriptor or a variable, a limit can be set from outside the process.
 #pragma once
 
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,9 @@ namespace lockctl {
 void add_mark(pid_t pid, const cli::Process& script);
 bool has_mark(pid_t pid, const cli::Process& script);
 bool has_room_for_mark(pid_t pid);
+// These split has_mark(), for a test of many scripts.
+std::uint64_t marks_of(pid_t pid);
+bool is_marked_by(std::uint64_t marks, const cli::Process& script);
 
 class ScriptWork : public Work {
  public:
@@ -34,12 +38,12 @@ class ScriptWork : public Work {
   virtual bool may_adopt(const cli::Process& /*ancestor*/) const { return true; }
   bool is_daemon(const cli::Process& process) const override { return process.session != script_.session; }
   std::set<pid_t> find_idle() override;
+  bool accepts(pid_t pid) const override;
 
   const std::vector<cli::Process>& ancestors() const { return ancestors_; }
 
  private:
   std::vector<pid_t> candidates() const override;
-  bool accepts(pid_t pid) const override;
   bool has_lost_mark(pid_t pid) const;
 
   cli::Process script_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <charconv>
 #include <cstring>
 #include <fstream>
@@ -128,6 +129,14 @@ int connect_to(const SocketName& name) {
   const AbstractAddress address(name);
   const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   return close_unless(fd >= 0 && ::connect(fd, address.get(), address.length) == 0, fd);
+}
+
+bool is_listening(const SocketName& name) {
+  const int fd = connect_to(name);
+  // The backlog of a stopped process may be full.
+  if (fd < 0) return errno == EAGAIN;
+  ::close(fd);
+  return true;
 }
 
 std::vector<SocketName> listening_sockets(const std::string& kind) {

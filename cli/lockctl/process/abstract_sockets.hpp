@@ -19,6 +19,8 @@ struct SocketName {
 int listen_on(const SocketName& name);
 int connect_to(const SocketName& name);
 
+// Returns true if a socket of any user listens there. It connects to find out.
+bool is_listening(const SocketName& name);
 // Returns the listening sockets of this kind in this PID namespace.
 std::vector<SocketName> listening_sockets(const std::string& kind);
 

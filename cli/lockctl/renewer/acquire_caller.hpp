@@ -1,6 +1,7 @@
 // The caller of `acquire`: whose exit cancels the wait, and for which process the lease is renewed.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <sys/types.h>
@@ -9,6 +10,7 @@
 #include "cli/lockctl/output/call_log.hpp"
 #include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/script/recent_processes.hpp"
 #include "core/base/result.hpp"
 #include "core/holder/verbs/options.hpp"
 
@@ -27,6 +29,7 @@ class AcquireCaller {
   // Returns a descriptor that is readable once the caller has exited, or the token has no reader.
   int open_cancellation() const;
   bool has_exited() const;
+  std::uint64_t forks_at_start() const { return forks_at_start_; }
   // Returns the end of the holder's description, which names the script.
   std::string description() const;
 
@@ -39,6 +42,7 @@ class AcquireCaller {
   std::optional<WatchedScript> caller_;  // only for its exit
   std::optional<WatchedScript> script_;
   OwnerChain owners_;
+  std::uint64_t forks_at_start_ = count_forks();
   bool kills_ = false;
 };
 

@@ -179,7 +179,7 @@ int deliver(const Global& global, const Acquire& acquire, const holder::Grant& g
   finish_messages();
   const auto is_late = [&] { return net::now() >= hold.grant.deadline; };
   write_note({granted.token, grant.entry, hold.cluster, client_hash(hold.endpoints), acquire.is_plain(),
-              hold.names, hold.origin},
+              hold.names, hold.origin, caller.forks_at_start()},
              std::ranges::count(held.locks, lock::Mode(lock::Exclusive{}), &lock::Wanted::mode) > 0);
   const auto give_up = [&] {
     if (script != nullptr) hold.socket_for(*script).dismiss();

@@ -82,9 +82,10 @@ bool have_all_exited(const std::vector<Announcement>& chain) {
 }
 
 // The commands that ran under the hold as descendants of its owner still do as orphans.
-bool is_kept_for_this_process(const std::vector<Announcement>& chain) {
+// The mark is tested first, so that nothing is read about the processes of other scripts.
+bool is_kept_for_this_process(const std::vector<Announcement>& chain, std::uint64_t own_marks) {
   const auto& last = chain.back();
-  return have_all_exited(chain) && last.link.is_owner && has_mark(::getpid(), last.link.process) &&
+  return last.link.is_owner && is_marked_by(own_marks, last.link.process) && have_all_exited(chain) &&
          is_socket_of_owner(last.socket, ::getpid());
 }
 
@@ -107,9 +108,10 @@ std::vector<AnnouncedHold> announced_holds() {
   const auto chains = read_chains();
   if (chains.empty()) return {};
   const auto lineage = lineage_of(::getpid());
+  const auto marks = marks_of(::getpid());
   std::vector<AnnouncedHold> found;
   for (const auto& chain : chains) {
-    if (is_owned_within(chain, lineage) || is_kept_for_this_process(chain))
+    if (is_owned_within(chain, lineage) || is_kept_for_this_process(chain, marks))
       found.push_back(chain.front().hold);
   }
   return found;

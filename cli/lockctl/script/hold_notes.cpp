@@ -102,8 +102,9 @@ std::vector<NoteFile> note_files_in(const fs::path& directory) {
 std::string encode_note(const HoldNote& note) {
   std::string bytes;
   base::Encoder out(bytes);
-  for (const std::uint64_t number : {note.token.value, note.entry.session.value, note.entry.acquire.value,
-                                     note.cluster.value, note.client, std::uint64_t{note.names.size()}})
+  for (const std::uint64_t number :
+       {note.token.value, note.entry.session.value, note.entry.acquire.value, note.cluster.value, note.client,
+        note.forks, std::uint64_t{note.names.size()}})
     out.varint(number);
   for (const auto& name : note.names) out.text(name);
   out.text(note.origin);
@@ -117,7 +118,7 @@ std::optional<HoldNote> read_note(const NoteFile& file) {
   base::Decoder in(bytes);
   HoldNote note;
   for (auto* number : {&note.token.value, &note.entry.session.value, &note.entry.acquire.value,
-                       &note.cluster.value, &note.client})
+                       &note.cluster.value, &note.client, &note.forks})
     *number = in.varint();
   for (auto left = in.count(); left > 0; --left) note.names.emplace_back(in.text());
   note.origin = in.text();

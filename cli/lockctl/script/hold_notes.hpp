@@ -20,7 +20,8 @@ struct HoldNote {
   std::uint64_t client = 0;  // the client_hash() of the `acquire`
   bool is_plain = false;     // It had neither a lease nor an owner.
   std::vector<std::string> names;
-  std::string origin;  // an encoded EntryOrigin
+  std::string origin;       // an encoded EntryOrigin
+  std::uint64_t forks = 0;  // the count_forks() at the start of the `acquire`
 };
 
 // Has no effect if neither /tmp nor /dev/shm can be written. If the hold `is_exclusive`, the script's notes

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/lockctl/process/abstract_sockets.hpp"
+#include "cli/lockctl/script/hold_notes.hpp"
+#include "cli/lockctl/script/renewer_socket.hpp"
 #include "cli/lockctl/script/started_work.hpp"
 #include "core/holder/own_entry.hpp"
 
@@ -42,10 +45,14 @@ class LocalShell : public holder::Shell {
  private:
   std::size_t distance_to(const std::optional<cli::Process>& process) const;
   std::size_t distance_to_starter(const cli::Process& job) const;
+  const std::vector<HoldNote>& notes_of(const std::string& name) const;
+  const HoldNote* find_note(const holder::NamedEntry& entry) const;
+  std::vector<RenewerSocket> possible_renewers_of(const holder::NamedEntry& entry) const;
 
   ShellServers servers_;
   std::vector<cli::Process> lineage_;
-  std::vector<cli::Process> shells_;  // as holder::Kinship numbers them
+  std::vector<cli::Process> shells_;                            // as holder::Kinship numbers them
+  mutable std::map<std::string, std::vector<HoldNote>> notes_;  // by name
   std::optional<StartedWork> work_;
   bool skips_pending_releases_ = false;
 };

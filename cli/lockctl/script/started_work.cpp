@@ -11,6 +11,7 @@
 #include "cli/lockctl/held_work/process_probe.hpp"
 #include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/script/recent_processes.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -66,7 +67,7 @@ bool is_in_background(const cli::Process& job) {
 
 }  // namespace
 
-std::optional<StartedWork> StartedWork::find(const std::string& origin) {
+std::optional<StartedWork> StartedWork::find(const std::string& origin, std::uint64_t forks) {
   const auto its = EntryOrigin::decode(origin);
   auto shells = lineage_of(::getpid());
   const auto shell = working_shell(its, shells);
@@ -98,6 +99,10 @@ std::optional<StartedWork> StartedWork::find(const std::string& origin) {
         std::erase(pids, job.pid);
     }
   }
+  // A search would test the orphans of the whole machine.
+  const auto is_member = [&](pid_t pid) { return work.accepts(pid); };
+  if (pids.empty() && its && !may_have_started_since(its->acquirer.pid, forks, is_member))
+    return std::nullopt;
   work.follow(std::move(pids));
   work.search_all();
   return work.list().empty() ? std::nullopt : std::optional(std::move(work));

@@ -1,6 +1,7 @@
 // The processes for which a `release` waits: those that its shell has started under the lock.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,8 +15,9 @@ namespace lockctl {
 // What the shell starts after find() is no work.
 class StartedWork : public ScriptWork {
  public:
-  // `origin` is that of the entry. Returns nullopt if no such process is running.
-  static std::optional<StartedWork> find(const std::string& origin);
+  // `origin` is that of the entry, and `forks` that of its HoldNote, or 0. Returns nullopt if no such process
+  // is running.
+  static std::optional<StartedWork> find(const std::string& origin, std::uint64_t forks);
 
   void set_canceled() { is_canceled_ = true; }
   bool may_be_canceled() const override { return is_canceled_ || is_stopping(); }

@@ -4,9 +4,11 @@
 #include <gmock/gmock.h>
 #include <limits>
 #include <regex>
+#include <sys/wait.h>
 
 #include "cli/lockctl/held_work/watched_script.hpp"
 #include "cli/lockctl/process/abstract_sockets.hpp"
+#include "cli/lockctl/script/recent_processes.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {
@@ -29,7 +31,7 @@ class CommandCost : public ScriptFixture {
   }
 
   // A slow reply makes the client repeat requests, so this is the minimum of several runs. The first round
-  // trip is the hello, and each further one a commit.
+  // trip is the hello with a read, and each further one a commit unless the test says otherwise.
   std::size_t round_trips_of(const std::string& script) {
     // This caches the leader, which not every command does. Otherwise each run begins at a random server.
     trace_of("$L run $M -- true");
@@ -52,10 +54,48 @@ TEST_F(CommandCost, AcquireWaitsForTheGrantAndItsConfirmation) {
   EXPECT_EQ(round_trips_of("traced acquire $M"), 3U);
 }
 
-// One read lists the entries, and one shows that the leader has a majority.
-TEST_F(CommandCost, ReleaseWaitsForTwoReadsAndOneCommit) {
-  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M --token $t"), 4U);
-  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M"), 4U);
+TEST_F(CommandCost, ReleaseWaitsForOneCommit) {
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M --token $t"), 2U);
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M"), 2U);
+  EXPECT_EQ(round_trips_of("$L acquire $M --while-pid $$; traced release $M; :"), 2U);
+  EXPECT_EQ(round_trips_of("$L acquire $M --owner $M; traced release $M --owner $M"), 2U);
+}
+
+// The listing follows its own hello.
+TEST_F(CommandCost, ReleaseOfAnOwnerAlsoWaitsForAListing) {
+  EXPECT_EQ(round_trips_of("$L acquire $M --owner $M; traced release --owner $M"), 4U);
+}
+
+// The renewer inherits the trace.
+TEST_F(CommandCost, AShortHoldIsNotRenewed) {
+  EXPECT_EQ(round_trips_of("traced acquire $M --while-pid $$; $L release $M; :"), 3U);
+}
+
+// The renewer releases the lock, after its own hello.
+TEST_F(CommandCost, FlockWaitsForTheGrantItsConfirmationAndTheRelease) {
+  EXPECT_EQ(round_trips_of("traced flock $F true"), 5U);
+}
+
+TEST_F(CommandCost, AReadTravelsWithTheHello) {
+  EXPECT_EQ(round_trips_of("$L status $M --set done; traced status $M"), 1U);
+  EXPECT_EQ(round_trips_of("$L kv put $M 1; traced kv get $M"), 1U);
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced check $M --token $t"), 1U);
+}
+
+TEST_F(CommandCost, FindingTheTokenOfAHoldAddsNoRoundTripToAWrite) {
+  EXPECT_EQ(round_trips_of("$L acquire $M; traced renew $M -t 1m"), 2U);
+  EXPECT_EQ(round_trips_of("$L acquire $M; traced status $M --set done"), 2U);
+  EXPECT_EQ(round_trips_of("$L acquire $M --owner $M; traced status $M --owner $M --set done"), 2U);
+}
+
+TEST_F(CommandCost, WritingAKeyWaitsForOneCommit) {
+  EXPECT_EQ(round_trips_of("traced kv put $M 1"), 2U);
+}
+
+TEST_F(CommandCost, ASingleEndpointAddsNoRoundTrip) {
+  const std::string one = "export LOCKD_ENDPOINTS=${LOCKD_ENDPOINTS%%,*}; ";
+  EXPECT_EQ(round_trips_of(one + "traced acquire $M"), 3U);
+  EXPECT_EQ(round_trips_of(one + "$L acquire $M; traced release $M"), 2U);
 }
 
 // Without -t it also reads the hold's lease. Whether that overlaps the commit depends on the servers' timing.
@@ -89,6 +129,57 @@ TEST_F(CommandCost, DoesNotDependOnTheListOfAllUnixSockets) {
   const auto trace = trace_of("t=$($L acquire $M); traced release $M --token $t; traced run $M -- true");
   EXPECT_THAT(trace, HasSubstr("><"));
   EXPECT_THAT(trace, Not(HasSubstr("u")));
+}
+
+// Without netlink, the trace shows whether the sockets are listed.
+TEST_F(CommandCost, ReleaseListsNoRenewers) {
+  for (const std::string flags : {"", "--while-pid $$"}) {
+    EXPECT_THAT(trace_of("$L acquire $M " + flags + "; DENY_NETLINK=1 traced release $M; :"),
+                AllOf(HasSubstr("><"), Not(HasSubstr("u"))));
+  }
+}
+
+// The shell's counter includes the reads of the children that it has reaped. A busy machine can make a
+// release search, so this is the minimum of several runs.
+TEST_F(CommandCost, AcquireAndReleaseReadNothingAboutOtherScripts) {
+  const auto reads_of_pair = [&] {
+    const auto outcome = start(R"(reads() { { read; read; read _ count; } </proc/$$/io; }
+      for run in 1 2 3 4 5; do
+        reads; before=$count; $L acquire --while-pid $$ $N >&2 && $L release $N || exit
+        reads; echo $((count - before))
+      done >$F.reads; sort -n $F.reads)")
+                             .wait();
+    EXPECT_EQ(outcome.code, 0) << outcome.err;
+    return std::stoi(outcome.out);
+  };
+  const int alone = reads_of_pair();
+  auto others = start(R"(mkfifo $F.end; exec 8<>$F.end 9<$F.end
+    for i in $(seq 40); do
+      bash -c '$L acquire --while-pid $$ $N/$0 && read <&9' $i >>$F.tokens 8>&- &
+    done
+    mkfifo $F.pipe; read <$F.pipe; exec 8>&-; wait)");
+  ASSERT_TRUE(world::eventually([&] { return std::ranges::count(read("tokens"), '\n') == 40; }));
+  EXPECT_LE(reads_of_pair(), alone + 20);
+  create("pipe");
+  EXPECT_EQ(others.wait().code, 0);
+}
+
+TEST(RecentProcesses, AreTestedOnlyIfTheirPidsCannotHaveWrappedAround) {
+  if (!std::filesystem::exists("/proc/sys/kernel/ns_last_pid")) GTEST_SKIP() << "no ns_last_pid";
+  const auto start_process = [] {
+    const pid_t pid = ::fork();
+    if (pid == 0) ::_exit(0);
+    return ::waitpid(pid, nullptr, 0);
+  };
+  const auto none = [](pid_t) { return false; };
+  EXPECT_TRUE(world::eventually([&] {
+    const auto forks = lockctl::count_forks();
+    const pid_t first = start_process(), second = start_process();
+    EXPECT_TRUE(lockctl::may_have_started_since(first, forks, [&](pid_t pid) { return pid == second; }));
+    EXPECT_TRUE(lockctl::may_have_started_since(first, forks - 30'000, none));
+    EXPECT_TRUE(lockctl::may_have_started_since(first, 0, none));
+    return !lockctl::may_have_started_since(first, forks, [&](pid_t pid) { return pid == first; });
+  }));
 }
 
 TEST_F(CommandCost, IncludesThatListIfNetlinkIsDenied) {

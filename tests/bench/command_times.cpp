@@ -1,9 +1,10 @@
 // Spawns commands without a shell, in a new order in each round, and measures their wall time and page
 // faults.
 //   command_times ROUNDS [--row LABEL COMMAND [--then COMMAND]...]...
-// A COMMAND is [NAME=VALUE]... PATH [ARG...]. In an ARG, {round} is the number of the round, and {output} is
-// the first line that the previous command printed. The output has a line per row: the label, the median
-// milliseconds and the median page faults, separated by tabs. A command that fails ends the run.
+// A COMMAND is [NAME=VALUE]... PATH [ARG...]. In an ARG, {round} is the number of the round, {pid} is this
+// process, and {output} is the first line that the previous command printed. The output has a line per row:
+// the label, the median milliseconds and the median page faults, separated by tabs. A command that fails ends
+// the run.
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -116,6 +117,7 @@ void take_sample(Row& row, int round) {
   for (auto command : row.commands) {
     for (auto& argument : command.arguments) {
       substitute(argument, "{round}", std::to_string(round));
+      substitute(argument, "{pid}", std::to_string(getpid()));
       substitute(argument, "{output}", output);
     }
     output = run(row, std::move(command));

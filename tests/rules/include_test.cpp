@@ -190,7 +190,7 @@ const std::map<std::string, std::vector<std::string>> kAlso = {
     {"core/http/terraform.cpp", {"<fmt/chrono.h>"}},
     {"net/log/log_format.cpp", {"<fmt/chrono.h>"}},
     {"net/pki/period.cpp", {"<fmt/chrono.h>"}},
-    {"cli/lockctl/output/job_text.cpp", {"<fmt/chrono.h>"}},
+    {"core/schedule/iso_time.cpp", {"<fmt/chrono.h>"}},
     {"cli/lockd/recovery_command.cpp", {"<fmt/chrono.h>"}},
     {"cli/common/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},

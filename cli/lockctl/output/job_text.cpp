@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstdlib>
 #include <ctime>
-#include <fmt/chrono.h>
 
 #include "cli/common/printable.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/plural.hpp"
-#include "core/schedule/schedule.hpp"
+#include "core/schedule/job_timeline.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
@@ -92,19 +90,8 @@ std::string local_time_text(std::int64_t time) {
   return text.insert(text.size() - 2, ":");
 }
 
-std::string iso_time(client::WallSeconds time, const client::Zone& zone) {
-  // A period in a status record can begin at any number.
-  time = std::clamp<client::WallSeconds>(time, -client::kSecondsPerDay * 365 * 1000,
-                                         client::kSecondsPerDay * 365 * 8000);
-  const auto offset = zone.offset(time);
-  return fmt::format("{:%FT%T}{}{:02}:{:02}", fmt::gmtime(time + offset), offset < 0 ? '-' : '+',
-                     std::abs(offset) / 3600, std::abs(offset) / 60 % 60);
-}
-
 std::string period_time_text(const lock::Job& job, std::int64_t time) {
-  const auto schedule = client::Schedule::from_text(job.period.schedule, net::find_zone);
-  return schedule.ok() && !schedule->is_length() ? iso_time(time / 1000, schedule->zone())
-                                                 : local_time_text(time);
+  return client::period_time_text(job, time, net::find_zone, local_time_text);
 }
 
 std::string length_text(lock::Millis length) {

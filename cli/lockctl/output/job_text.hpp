@@ -7,7 +7,7 @@
 
 #include "core/api/job_health.hpp"
 #include "core/api/request.hpp"
-#include "core/schedule/zone.hpp"
+#include "core/schedule/iso_time.hpp"
 
 namespace lockctl {
 
@@ -23,9 +23,7 @@ std::string run_result_text(const lock::JobRun& run);
 std::string earlier_failures_text(const lock::Job& job, const lock::JobHealth& health);
 // Returns text such as `in 5m` or `2h 10m ago`.
 std::string relative_time_text(std::int64_t time, std::int64_t now);
-// Returns a time such as 2026-12-20T03:15:00+01:00. `time` is in seconds.
-std::string iso_time(client::WallSeconds time, const client::Zone& zone);
-// Does the same in the zone of this machine.
+// Returns a time such as 2026-12-20T03:15:00+01:00, in the zone of this machine.
 std::string local_time_text(std::int64_t time);
 // Does the same in the job's zone, if it has one that this machine knows.
 std::string period_time_text(const lock::Job& job, std::int64_t time);

@@ -1,4 +1,4 @@
-// Records which processes an entry of a hold comes from. The servers store the record without reading it.
+// Records which processes an entry of a hold comes from. core/holder/stored_origin.hpp has the format.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,6 @@ namespace lockctl {
 struct EntryOrigin {
   // Returns nullopt for an entry of another program, machine or container.
   static std::optional<EntryOrigin> decode(std::string_view bytes);
-  // Returns true if the entry has --while-pid, also if it comes from another machine.
-  static bool is_renewed(std::string_view bytes);
   // `lease` is that of the entry (core/client/entry_lease.hpp).
   std::string encode(lock::Millis lease) const;
 

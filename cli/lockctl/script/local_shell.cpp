@@ -9,6 +9,7 @@
 #include "cli/lockctl/script/caller.hpp"
 #include "cli/lockctl/script/entry_origin.hpp"
 #include "core/base/bytes.hpp"
+#include "core/holder/stored_origin.hpp"
 
 namespace lockctl {
 
@@ -45,7 +46,7 @@ std::size_t LocalShell::distance_to_starter(const cli::Process& job) const {
 holder::Kinship LocalShell::kinship_of(const std::string& origin) const {
   const auto its = EntryOrigin::decode(origin);
   if (!its) {
-    const bool is_renewed = EntryOrigin::is_renewed(origin);
+    const bool is_renewed = holder::StoredOrigin::is_renewed(origin);
     return {.is_renewed = is_renewed, .is_outside = is_renewed, .to_starter = 0};
   }
   const auto owner = its->owner_for(lineage_);

@@ -4,6 +4,8 @@
 #include "core/http/listings.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
+#include "core/schedule/iso_time.hpp"
+#include "core/schedule/job_timeline.hpp"
 #include "core/schedule/periods.hpp"
 
 namespace http {
@@ -21,6 +23,16 @@ Response no_job(const std::string& name) {
   return problem(ErrorCode::no_job, name + " is not a scheduled job; see GET /v1/jobs");
 }
 
+json json_of_rerun(const ExchangePtr& exchange, const lock::Job& job) {
+  const auto rerun = client::rerun_of(
+      job, std::chrono::floor<lock::Millis>(exchange->loop().wall_time()).count(),
+      [&](const std::string& zone) { return exchange->find_zone(zone); },
+      [](std::int64_t time) { return client::iso_time(time / 1000, client::utc_zone()); });
+  return {{"period_begins_ms", rerun.period_begins},
+          {"failed_or_missed", rerun.is_failed_or_missed},
+          {"flags", rerun.flags}};
+}
+
 void read_job(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   if (!accept_request(exchange, fields)) return;
@@ -28,8 +40,10 @@ void read_job(const ExchangePtr& exchange, const std::string& name) {
                    [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
                      const auto* view = base::get_if<lock::NameView>(&reply);
                      if (!view) return std::nullopt;
-                     if (view->job) return json_response(json_of_name(exchange, *view));
-                     return no_job(view->name);
+                     if (!view->job) return no_job(view->name);
+                     auto body = json_of_name(exchange, *view);
+                     body["rerun"] = json_of_rerun(exchange, *view->job);
+                     return json_response(body);
                    });
 }
 

@@ -1,8 +1,10 @@
-// Read-only routes that describe the cluster, its groups, its audit trail and the caller.
+// Read-only routes that describe the cluster, its groups, its audit trail, a hold and the caller.
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
 
 #include "core/api/refusal.hpp"
+#include "core/holder/stored_origin.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
 #include "core/render/field_json.hpp"
@@ -71,6 +73,20 @@ void describe_caller(const ExchangePtr& exchange, const std::string&) {
       });
 }
 
+void describe_hold(const ExchangePtr& exchange, const std::string& name) {
+  ::http::Fields fields(exchange->target(), exchange->request().body);
+  const auto token = token_of(fields);
+  if (!accept_request(exchange, fields)) return;
+  respond_with_json<lock::EntryList>(
+      exchange, lock::Query(lock::GetEntries{name, token}), [](const lock::EntryList& list) -> json {
+        const auto is_renewed = [](const lock::ListedEntry& entry) {
+          return !entry.is_detached || holder::StoredOrigin::is_renewed(entry.origin);
+        };
+        // Only the entries of `lockctl flock FD`, which a process renews, are not listed.
+        return {{"auto_renewed", list.entries.empty() || std::ranges::any_of(list.entries, is_renewed)}};
+      });
+}
+
 void list_groups(const ExchangePtr& exchange, const std::string&) {
   if (!accept_without_fields(exchange)) return;
   respond_with_json<lock::Groups>(exchange, lock::Query(lock::GetGroups{}), [](const lock::Groups& all) {
@@ -130,7 +146,7 @@ void list_recent_metrics(const ExchangePtr& exchange, const std::string&) {
 constexpr Route kInspectionRoutes[] = {
     {"GET", "/v1/cluster", describe_cluster},    {"GET", "/v1/caller", describe_caller},
     {"GET", "/v1/groups", list_groups},          {"GET", "/v1/audit", list_audit_entries},
-    {"GET", "/v1/metrics", list_recent_metrics},
+    {"GET", "/v1/metrics", list_recent_metrics}, {"GET", "/v1/holds/*", describe_hold},
 };
 
 }  // namespace

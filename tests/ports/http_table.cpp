@@ -40,6 +40,7 @@ std::vector<Row> http_rows() {
   add("POST", "/v1/locks/*", "red/held", R"({"wait": "1h"})" + padding);
   add("PUT", "/v1/locks/*", "red/held?token=1", "{}" + padding);
   add("DELETE", "/v1/locks/*", "red/held?token=1", R"({"reason": )" + value + "}");
+  add("GET", "/v1/holds/*", "red/held?token=1");
   add("GET", "/v1/records/*", "red/records/1");
   add("GET", "/v1/records/*", "red/absent?wait=1h", "{}" + padding);
   add("PUT", "/v1/records/*", "red/written", R"({"state": "done", "value": )" + value + "}");

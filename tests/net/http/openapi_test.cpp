@@ -133,6 +133,8 @@ TEST_F(Responses, MatchTheOpenApiDocument) {
   EXPECT_FALSE(document_.at({{"$ref", "#/components/schemas/Problem"}}).value("additionalProperties", true));
   expect(200, "GET", locks + "{name}", locks + lock + token(held));
   expect(200, "PUT", locks + "{name}", locks + lock + token(held));
+  expect(200, "GET", "/v1/holds/{name}", "/v1/holds/" + lock + token(held));
+  expect(404, "GET", "/v1/holds/{name}", "/v1/holds/" + job + token(held));
   expect(200, "PUT", records + "{name}", records + lock + token(held), R"({"state": "done", "value": "x"})");
   expect(200, "GET", records + "{name}", records + lock);
   expect(200, "GET", locks + "{name}", locks + lock);

@@ -7,7 +7,7 @@ let accessKey = "";
 let isKeyRefused = false;
 
 /**
- * Removes everything that the previous account has read or typed.
+ * Removes everything that the previous account has read. Its drafts stay for its next key.
  * @param {string} key is empty to sign out
  */
 function useAccessKey(key) {
@@ -15,6 +15,7 @@ function useAccessKey(key) {
   isKeyRefused = false;
   Object.assign(cluster, {caller: null, servers: [], groups: []});
   clearDialogs();
+  if (!key) drafts.clear();
   delete element("main").dataset.key;
   document.title = "lockd";
   showHeader();

@@ -6,37 +6,48 @@ function otherNamesText(others, verb) {
   return others.length > 0 && [` This also ${verb} `, h("b.name", {}, others.join(", ")), "."];
 }
 
+/** The cluster does not say whether a hold has names that the caller may not see. */
+function hiddenNamesText() {
+  return ownPatterns() && " If the hold also has a name that you may not see, the cluster refuses this.";
+}
+
 /** @param {DOMStringMap} hold */
-function openBreakDialog({name = "", token, who, until, others = "[]"}) {
+function openBreakDialog({name = "", token, who, kind = "", others = "[]"}) {
   openDialog("#break-dialog", `Break the hold on ${name}?`, {name, token});
   show(element("#break-holder"), [`${who} holds this lock with token ${token}.`,
-    otherNamesText(JSON.parse(others), "ends its hold on"), until && " This hold outlives its owner. If " +
-    `the owner is gone, free the lock immediately; otherwise it stays blocked until ${until}.`]);
+    otherNamesText(JSON.parse(others), "ends its hold on"), hiddenNamesText()]);
+  show(element("#break-effect"), kHoldKinds[kind].afterBreak);
 }
 
-/**
- * A block does not list its other names, so they are found by its token.
- * @param {DOMStringMap} block
- */
+/** @param {DOMStringMap} block */
 async function openFreeDialog({name = "", token}) {
   const {signal} = pageRequests;
-  const found = await searchNames({only: "locks", state: "blocked"}, kTotalMax).catch(() => null);
+  const {others, isAll} = await otherNamesOfBlock(name, Number(token));
   if (signal.aborted || document.querySelector("dialog[open]")) return;
-  const others = (found?.names ?? [])
-    .filter((lock) => lock.name !== name && lock.blocks?.some((block) => String(block.token) === token));
-  openDialog("#break-dialog", `Free ${name} now?`, {name, token});
-  inputElement("#at-once").checked = true;
-  show(element("#break-holder"), [`The broken hold with token ${token} still keeps this lock.`,
-    otherNamesText(others.map((lock) => lock.name), "frees"),
-    !(found && isComplete(found)) && " Any further name of that hold is freed too."]);
+  openDialog("#free-dialog", `Free ${name} now?`, {name, token});
+  show(element("#free-holder"), [`The broken hold with token ${token} still keeps this lock.`,
+    otherNamesText(others, "frees"), !isAll && " Any further name of that hold is freed too.",
+    hiddenNamesText()]);
 }
 
-/** @param {DOMStringMap} hold @returns {Change} */
-function breakHold({name = "", token}) {
-  const fields = {token, reason: inputElement("#reason").value,
-    now: inputElement("#at-once").checked ? "true" : ""};
-  return {ifUnknown: "The hold may have been broken.", typed: fields.reason,
-    send: () => requestForDialog("DELETE", `/v1/locks/${encodeURIComponent(name)}${queryOf(fields)}`)};
+/** @param {DOMStringMap} hold @param {string} reason @param {boolean} isImmediate @returns {Change} */
+function endHold({name = "", token}, reason, isImmediate) {
+  const path = pathOf("locks", name) + queryOf({token, reason, now: isImmediate ? "true" : ""});
+  return {ifUnknown: "The hold may have been broken.", typed: reason,
+    send: () => requestForDialog("DELETE", path).catch((error) => {
+      if (error.status !== 404) throw error;
+      throw new Error("This hold has already ended. If the lock is still blocked, its page says why.");
+    })};
+}
+
+/** @param {DOMStringMap} hold */
+function breakHold(hold) {
+  return endHold(hold, inputElement("#reason").value, inputElement("#at-once").checked);
+}
+
+/** @param {DOMStringMap} block */
+function freeLock(block) {
+  return endHold(block, inputElement("#free-reason").value, true);
 }
 
 /**
@@ -44,21 +55,22 @@ function breakHold({name = "", token}) {
  * @param {DOMStringMap} job @param {string} method @param {Fields} fields @param {string} advice
  */
 async function changePause({name = "", pause: seen}, method, fields, advice) {
-  const path = encodeURIComponent(name);
   /** @type {Name} */
-  const {pause} = await requestForDialog("GET", `/v1/jobs/${path}`).catch((error) => {
+  const {pause} = await requestForDialog("GET", pathOf("jobs", name)).catch((error) => {
     throw new Error(`${error.message} Nothing was changed.`);
   });
   if (pause && JSON.stringify(pause) !== seen) {
     throw new Outdated(`The job has a newer pause. ${pauseText(pause)} ${advice}`,
       {pause: JSON.stringify(pause)});
   }
-  await requestForDialog(method, `/v1/pauses/${path}${queryOf(fields)}`);
+  await requestForDialog(method, pathOf("pauses", name) + queryOf(fields));
 }
 
 /** @param {DOMStringMap} job @returns {Change} */
 function pauseJob(job) {
-  const fields = {for: inputElement("#pause-length").value, reason: inputElement("#pause-reason").value};
+  const length = inputElement("#pause-length").valueAsNumber;
+  const fields = {for: length ? `${length}${inputElement("#pause-unit").value}` : "",
+    reason: inputElement("#pause-reason").value};
   return {ifUnknown: "The job may have been paused.", typed: fields.reason,
     send: () => changePause(job, "PUT", fields, "Pause the job again to replace that pause.")};
 }
@@ -71,8 +83,7 @@ function resumeJob(job) {
 
 /** @param {DOMStringMap} key */
 function openEditDialog({name, index, value = "", expires = ""}) {
-  openDialog("#edit-dialog", `Edit ${name}`, {name, index, expires});
-  inputElement("#edit-value").value = value;
+  openDialog("#edit-dialog", `Edit ${name}`, {name, index, expires}, {"edit-value": value});
 }
 
 /**
@@ -101,7 +112,7 @@ async function resolveConflict(path, value) {
  * @param {DOMStringMap} key @returns {Change}
  */
 function saveKey({name = "", index, expires}) {
-  const [path, {value}] = [`/v1/keys/${encodeURIComponent(name)}`, inputElement("#edit-value")];
+  const [path, {value}] = [pathOf("keys", name), inputElement("#edit-value")];
   const ttl = expires ? `${Math.max(1, Math.round(Number(expires) - performance.now()))}ms` : undefined;
   const body = JSON.stringify({value, if_index: Number(index), ttl});
   return {ifUnknown: "The value may have been saved.", typed: value,
@@ -134,6 +145,7 @@ function pressButton(button) {
   if (action === "key") openDialog("#key-dialog", "Access key", {});
   if (action === "sign-out") useAccessKey("");
   if (action === "cancel") button.closest("dialog")?.close();
+  if (action === "discard") discardDraft();
   if (action === "dismiss") button.closest("#outcomes > div")?.remove();
 }
 
@@ -142,10 +154,11 @@ function listenForActions() {
     if (target instanceof HTMLButtonElement) pressButton(target);
   });
   document.addEventListener("submit", (event) => event.preventDefault());
-  const changes = {"#break-dialog": breakHold, "#pause-dialog": pauseJob, "#resume-dialog": resumeJob,
-    "#edit-dialog": saveKey};
+  const changes = {"#break-dialog": breakHold, "#free-dialog": freeLock, "#pause-dialog": pauseJob,
+    "#resume-dialog": resumeJob, "#edit-dialog": saveKey};
   for (const [id, changeOf] of Object.entries(changes)) {
     element(id).addEventListener("submit", () => submitDialog(id, changeOf({...element(id).dataset})));
+    element(id).addEventListener("input", () => keepDraft(dialogElement(id)));
   }
   element("#key-dialog").addEventListener("submit", () => {
     useAccessKey(inputElement("#key-text").value.trim());

@@ -17,6 +17,9 @@ class Problem extends Error {
 const kProblemHeadings = {401: "Access denied", 403: "Access denied", 404: "Not found",
   503: "The cluster, or the group that has this data, is unavailable", 504: "Outcome unknown"};
 
+const kPollMs = 2000;
+const kOverdueMs = 3000;
+
 // Is aborted when the user leaves a page. A browser has only six connections to one server.
 let pageRequests = new AbortController();
 
@@ -31,6 +34,14 @@ function timeoutSignal(ms) {
 function queryOf(fields) {
   const pairs = Object.entries(fields).flatMap(([name, value]) => value ? [[name, String(value)]] : []);
   return pairs.length ? `?${new URLSearchParams(pairs)}` : "";
+}
+
+/**
+ * A browser removes the segments `.` and `..` from a path, so the slash before such a name is escaped.
+ * @param {string} collection @param {string} name
+ */
+function pathOf(collection, name) {
+  return `/v1/${collection}${name === "." || name === ".." ? "%2F" : "/"}${encodeURIComponent(name)}`;
 }
 
 /**
@@ -77,23 +88,39 @@ function isComplete({after, missing_groups}) {
 }
 
 /** @param {string} name @returns {Promise<Name>} */
-async function readName(name) {
-  if (name !== "." && name !== "..") return request(`/v1/locks/${encodeURIComponent(name)}`);
-  // A browser removes these two names from a path.
-  const [found] = (await searchNames({prefix: name}, 1)).names;
-  if (found?.name !== name) throw new Problem(404, "This name is not in use.");
-  return found;
+function readName(name) {
+  return request(pathOf("locks", name));
+}
+
+/**
+ * Returns a function for `catch` that turns the status 404 into this value.
+ * @template T @param {T} value
+ */
+function ifNotFound(value) {
+  return (/** @type {unknown} */ error) => {
+    if (error instanceof Problem && error.status === 404) return value;
+    throw error;
+  };
+}
+
+/**
+ * Calls `onOverdue` if the reply is slow, and continues to wait for it.
+ * @template T @param {Promise<T>} reply @param {() => void} onOverdue
+ */
+function watchReply(reply, onOverdue) {
+  const timer = setTimeout(onOverdue, kOverdueMs);
+  return reply.finally(() => clearTimeout(timer));
 }
 
 /**
  * Repeats a task until the signal is aborted, less often if it is slow. A hidden tab sends no requests.
  * @param {() => Promise<void>} task @param {AbortSignal} [signal]
  */
-async function poll(task, signal) {
+async function poll(task, signal, delayMaxMs = 15000) {
   while (!signal?.aborted) {
     const begin = performance.now();
     await task();
-    const delay = Math.max(2000, Math.min(8 * (performance.now() - begin), 15000));
+    const delay = Math.max(kPollMs, Math.min(8 * (performance.now() - begin), delayMaxMs));
     await new Promise((done) => setTimeout(done, delay));
     while (document.hidden) {
       await new Promise((done) => document.addEventListener("visibilitychange", done, {once: true}));

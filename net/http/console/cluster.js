@@ -28,9 +28,13 @@ function isSilent(server) {
 /** The server replies to these requests even without a majority. */
 async function readHealth() {
   const signal = timeoutSignal(10000);
-  const [health, about] =
-    await Promise.allSettled(["/health", "/v1/cluster"].map((p) => request(p, {signal})));
-  cluster.lostSince = health.status === "fulfilled" ? null : cluster.lostSince ?? serverTime();
+  const sent = serverTime();
+  const replies = Promise.allSettled(["/health", "/v1/cluster"].map((path) => request(path, {signal})));
+  const [health, about] = await watchReply(replies, () => {
+    cluster.lostSince ??= sent;
+    showHeader();
+  });
+  cluster.lostSince = health.status === "fulfilled" ? null : cluster.lostSince ?? sent;
   if (health.status === "fulfilled") cluster.health = health.value;
   if (about.status === "fulfilled") {
     cluster.name = about.value.name;
@@ -46,8 +50,11 @@ async function requireLeader() {
   if (cluster.health?.leader) return;
   if (cluster.health?.role === "waiting")
     throw new Problem(503, `This server waits to found or join a cluster: ${cluster.health.waiting_for}`);
+  const advice = cluster.health?.cause === "no_majority" ?
+    "If they are down, no locks are granted until a majority runs again" :
+    "The other servers still grant locks if they are a majority";
   throw new Problem(503, `This server cannot read the cluster's state: ${cluster.health?.reason}. ` +
-    "The other servers still grant locks if they are a majority; lockctl health shows each of them.");
+    `${advice}; lockctl health shows each server.`);
 }
 
 async function readServers() {
@@ -70,8 +77,14 @@ function otherConsolesNotice() {
   const root = (url) => url.replace(/\/$/, "");
   const own = root(location.origin + location.pathname);
   const others = [...new Set(cluster.consoles.map(root))].filter((url) => root(new URL(url).href) !== own);
-  return others.length > 0 && notice("warn", "Open this page on another server:",
-    others.map((url) => h("a", {href: `${url}/${location.hash}`}, url)));
+  const links = others.map((url) => h("a", {href: `${url}/${location.hash}`}, url));
+  if (!links.length) return false;
+  if (cluster.lostSince || cluster.health?.cause !== "no_majority") {
+    return notice("warn", "Open this page on another server:", links);
+  }
+  // The page may not contact other servers, so it cannot find out whether they run.
+  return notice("plain", h("details", {}, h("summary", {}, "Are the other servers running?"),
+    "Then this server is cut off from them. Open this page there:", links));
 }
 
 /** @returns {[Tone, string]} */
@@ -80,11 +93,11 @@ function healthSummary() {
   const silent = servers.filter(isSilent);
   const behind = servers.filter((server) => server.caught_up === false);
   const down = groups.filter((group) => !group.leader);
-  if (lostSince) return ["bad", `No connection since ${dateAndTime(lostSince).slice(11)}`];
+  if (lostSince) return ["bad", `No response since ${timeOfDay(lostSince)}`];
   if (!health) return ["plain", "Connecting…"];
   if (health.role === "waiting") return ["bad", "Waiting to found or join a cluster"];
+  if (health.cause === "no_majority") return ["bad", "No majority"];
   // A server without a leader cannot know whether the others have one. A link can be dead and still open.
-  if (health.cause === "no_majority") return ["bad", "This server is cut off"];
   if (health.cause === "no_leader") return ["bad", "This server is cut off, or there is no leader"];
   if (health.service === "none") return ["bad", `This server is out of service: ${health.reason}`];
   if (health.service === "renews" && health.cause !== "grace_period")
@@ -107,4 +120,5 @@ function showHeader() {
   show(element("#health"), h("a", {href: urlOf("servers")}, badge(...healthSummary())));
   show(element("#elsewhere"), otherConsolesNotice());
   showAccount();
+  showFreshness();
 }

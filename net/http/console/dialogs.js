@@ -40,14 +40,18 @@ function setWaiting(selector, isWaiting) {
 /**
  * @param {string} selector @param {string} title
  * @param {DOMStringMap} subject is what the dialog is about; it does not follow a refresh of the page.
+ * @param {Record<string, string>} [texts] the values of its fields by id, unless it has a draft
  */
-function openDialog(selector, title, subject) {
+function openDialog(selector, title, subject, texts = {}) {
   const dialog = dialogElement(selector);
+  const draft = openDraft(dialog, subject);
   ++dialogOpenings;
-  Object.assign(dialog.dataset, subject);
+  Object.assign(dialog.dataset, draft?.subject ?? subject);
   dialog.querySelector("form")?.reset();
+  for (const [id, text] of Object.entries(draft?.texts ?? texts)) inputElement(`#${id}`).value = text;
   show(element(`${selector} h2`), title);
   setWaiting(selector, false);
+  show(element(`${selector} [role=alert]`), draft && restoredDraftNotice());
   dialog.showModal();
 }
 
@@ -56,7 +60,7 @@ function clearDialogs() {
     dialog.close();
     dialog.querySelector("form")?.reset();
     for (const key of Object.keys(dialog.dataset)) delete dialog.dataset[key];
-    for (const text of dialog.querySelectorAll("h2, [role=alert], #break-holder")) show(text, "");
+    for (const text of dialog.querySelectorAll("h2, [role=alert], p[id]")) show(text, "");
   }
   show(element("#outcomes"), "");
 }
@@ -69,6 +73,9 @@ function requestForDialog(method, path, body) {
 /** @param {Error} error @param {Change} change @returns {Content} */
 function failureText(error, change) {
   if (error instanceof Problem && error.isOutcomeUnknown) return `No reply has arrived. ${change.ifUnknown}`;
+  if (error instanceof Problem && error.status === 401 && accessKey) {
+    return `${error.message} Your text is kept: sign in with a valid key, and open the dialog again.`;
+  }
   return [error.message, error instanceof Outdated && error.details];
 }
 
@@ -90,6 +97,7 @@ function outcomeReporter(row, title, {typed}) {
  */
 async function submitDialog(selector, change) {
   const [dialog, opening, row] = [dialogElement(selector), dialogOpenings, h("div")];
+  const draft = draftOf(dialog);
   const report = outcomeReporter(row, element(`${selector} h2`).textContent ?? "", change);
   const onClose = () => report("warn", `No reply has arrived yet. ${change.ifUnknown}`);
   dialog.addEventListener("close", onClose, {once: true});
@@ -97,7 +105,10 @@ async function submitDialog(selector, change) {
   /** @type {Error | null} */
   const error = await change.send().then(() => null, (thrown) => thrown);
   dialog.removeEventListener("close", onClose);
-  if (!error) openPage();
+  if (!error) {
+    forgetDraft(draft);
+    openPage();
+  }
   if (!dialog.open || opening !== dialogOpenings) {
     return error ? report("bad", failureText(error, change)) : report("good", "Done.");
   }

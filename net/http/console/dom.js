@@ -75,7 +75,10 @@ function updateChildren(parent, model) {
 /** @param {Node} node @param {Node} model */
 function updateNode(node, model) {
   if (node instanceof Element && model instanceof Element) {
-    for (const name of node.getAttributeNames()) if (!model.hasAttribute(name)) node.removeAttribute(name);
+    for (const name of node.getAttributeNames()) {
+      // Only the user opens and closes a <details>.
+      if (name !== "open" && !model.hasAttribute(name)) node.removeAttribute(name);
+    }
     for (const {name, value} of model.attributes) {
       if (node.getAttribute(name) !== value) node.setAttribute(name, value);
     }

@@ -36,6 +36,11 @@ function dateAndTime(ms) {
 }
 
 /** @param {number} ms */
+function timeOfDay(ms) {
+  return dateAndTime(ms).slice(11);
+}
+
+/** @param {number} ms */
 function relativeTime(ms) {
   const ahead = ms - serverTime();
   if (Math.abs(ahead) < 1000) return "now";

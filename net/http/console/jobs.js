@@ -116,9 +116,10 @@ function jobsPage(place) {
       const fields = {...searchFields(place), only: "jobs"};
       const found = await searchNames(fields, kRowsPerPage);
       const total = await totalOf(fields, found, "job");
-      return [searchResult(place, found, [total, jobTable(found.names), runLegend()],
-        h("div.advice", {}, "There are no jobs. A job appears after its first scheduled run:",
-          command("once", "--every", "day", "NAME", "--", "COMMAND"))), await otherMatchesCard(place, found)];
+      return [await otherMatchesCard(fields, found),
+        searchResult(place, found, [total, jobTable(found.names), runLegend()],
+          h("div.advice", {}, "There are no jobs. A job appears after its first scheduled run:",
+            command("once", "--every", "day", "NAME", "--", "COMMAND")))];
     },
   };
 }
@@ -138,34 +139,11 @@ function runTable(job, isLate) {
   });
 }
 
-/** @param {string} text */
-function isZoneName(text) {
-  try {
-    return Boolean(new Intl.DateTimeFormat("en", {timeZone: text}));
-  } catch {
-    return false;
-  }
-}
-
-/**
- * The text of a schedule is `every LENGTH` or `FIELDS, ZONE`. A zone without a name is the default on the
- * job's machines.
- * @param {string} name @param {Job} job @param {Run} run
- */
-function rerunCommand(name, {schedule}, run) {
-  const [fields, zone = ""] = schedule.replace(/^every /, "").split(", ");
-  const period = new Date(run.period_begins_ms);
-  if (Number.isNaN(period.getTime())) return false;
-  const zoneFlags = isZoneName(zone) ? ["--zone", zone] : [];
-  return command("once", name, "--every", fields, ...zoneFlags,
-    "--again", "--period", period.toISOString().replace(/\.\d+/, ""), "--", "COMMAND");
-}
-
 /**
  * Shows the newest run without success, unless a later run of its period has succeeded or is active.
- * @param {string} name @param {Job} job
+ * @param {Job} job
  */
-function failureCard(name, job) {
+function failureCard(job) {
   const lastRuns = new Map(job.runs.map((run) => [run.period_begins_ms, run]));
   const run = [...job.runs].reverse().find((one) =>
     lastRuns.get(one.period_begins_ms) === one && (one.state === "failed" || one.state === "lost"));
@@ -173,8 +151,17 @@ function failureCard(name, job) {
     facts({"Result": runBadge(run), "Period": dateAndTime(run.period_begins_ms), "Machine": run.who,
       "Warning": run.warning}),
     run.stderr && h("pre", {tabindex: 0, "aria-label": "Standard error"}, plainText(run.stderr)),
-    h("div.advice", {}, "To run this period again, with the job's command as COMMAND:",
-      rerunCommand(name, job, run)));
+    run.state === "failed" && !job.runs.some((one) => one.stderr) &&
+      h("div.advice", {}, "No error output was kept. To see the cause of a failure here, run the job with ",
+        h("code.flag", {}, "--keep-stderr"), "."));
+}
+
+/** @param {Name} view */
+function rerunCard({name, rerun}) {
+  return rerun?.failed_or_missed && card("Rerun", h("div.advice", {},
+    `The period of ${dateAndTime(rerun.period_begins_ms)} is the newest that has failed or was missed. ` +
+      "To run it again, with the job's command as COMMAND:",
+    command("once", name, ...rerun.flags, "--", "COMMAND")));
 }
 
 /** @param {Pause} pause */
@@ -208,17 +195,18 @@ function jobPage({name}) {
     title: name,
     head: detailHead("jobs", "Jobs", name),
     async body() {
-      const view = await readName(name);
+      /** @type {Name | null} */
+      const view = await request(pathOf("jobs", name)).catch(ifNotFound(null));
+      if (!view?.job) return notice("plain", "This name is not a job. ", link("locks", name, "Show the lock"));
       const {job} = view;
-      if (!job) return notice("plain", "This name is not a job. ", link("locks", name, "Show the lock"));
-      return [blockNotices(view), jobNotices(view, job),
+      return [await blockNotices(view), jobNotices(view, job),
         card("", facts({"State": jobBadges(view), "Schedule": job.schedule,
           "Grace": job.grace_ms !== undefined && duration(job.grace_ms),
           "Maximum hold": job.max_hold_ms !== undefined && duration(job.max_hold_ms),
           "Last success": job.last_success_ms === null ? "never" : timestamp(job.last_success_ms),
           "Next run": nextRun(view), "Recent runs": job.runs.length > 0 && runStrip(view),
           "Action": pauseButton(view)})),
-        failureCard(name, job), holdersCard(view),
+        failureCard(job), rerunCard(view), await holdersCard(view),
         recordCard("Latest output", view.record?.value ? view.record : null),
         (job.runs.length > 0 || Boolean(view.late_ms)) && card("Runs", runTable(job, Boolean(view.late_ms)))];
     },

@@ -92,7 +92,7 @@ function keyPage({name}) {
   return {
     title: name,
     head: detailHead("keys", "Keys", name),
-    body: () => Promise.all([request(`/v1/keys/${encodeURIComponent(name)}`).then(cards, problemNotice),
+    body: () => Promise.all([request(pathOf("keys", name)).then(cards, problemNotice),
       historyCard(`kv:${name}`)]),
   };
 }

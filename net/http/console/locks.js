@@ -90,7 +90,7 @@ function locksPage(place) {
         [await totalOf(fields, found, "status record"), recordTable(found.names)] :
         [await totalOf(fields, found, "lock"), lockTable(found.names)];
       const ifUnused = emptyState(ownPatterns() ? "None of your locks is held." : "No locks are held.");
-      return [searchResult(place, found, rows, ifUnused), await otherMatchesCard(place, found)];
+      return [await otherMatchesCard(fields, found), searchResult(place, found, rows, ifUnused)];
     },
   };
 }
@@ -104,16 +104,14 @@ function breakCommand(name, token, ...flags) {
  * Explains why no client can acquire the name, and what frees it.
  * @param {Name} lock
  */
-function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
+async function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
   if (!blocked_for_ms) return [];
-  const causes = blocks.map(({token, left_ms, broken}) => broken ?
+  const causes = await Promise.all(blocks.map(async ({token, left_ms, broken}) => broken ?
     [`The hold with token ${token} was broken. Unless its holder releases it, it keeps the lock ` +
       `${blockLength(left_ms)}. If the holder is dead, free the lock now: `,
-    isPermitted("breakable", name) && h("button",
-      {type: "button", "data-action": "free", "data-name": name, "data-token": token}, "Free now…"),
-    breakCommand(name, token, "--now")] :
+    await freeButton(name, token), breakCommand(name, token, "--now")] :
     [`The hold with token ${token} ended uncleanly. Its lock delay expires at ${timeAfter(left_ms)} and ` +
-      "cannot be shortened."]);
+      "cannot be shortened."]));
   if (grace_period_ms) {
     causes.push([`The grace period after a recovery or restore expires at ${timeAfter(grace_period_ms)}. ` +
       "If all clients of the old cluster have stopped, end it now:", command("grace", "end")]);
@@ -144,18 +142,10 @@ function otherLocks(names) {
   return names.length > 0 && aside(["with ", names.map((name, i) => [i > 0 && ", ", link("locks", name)])]);
 }
 
-/** @param {string} name @param {Holder} holder */
-function breakButton(name, {token, who, detached, left_ms, with: others}) {
-  return [name, ...others].every((one) => isPermitted("breakable", one)) && h("button", {type: "button",
-    "data-action": "break", "data-name": name, "data-token": token, "data-who": who,
-    "data-others": JSON.stringify(others),
-    "data-until": detached && (left_ms === null ? "its owner releases it" : "the lease expires"),
-    "aria-label": `Break the hold of ${who}`}, "Break…");
-}
-
 /** @param {Name} lock */
-function holdersCard({name, holders, holder_count}) {
-  if (!holders.length) return false;
+async function holdersCard({name, holders: listed, holder_count}) {
+  if (!listed.length) return false;
+  const holders = await Promise.all(listed.map(async (one) => ({...one, kind: await kindOfHold(name, one)})));
   return card("Holders",
     table(holders, (holder) => holder.token, {
       "Holder": (holder) => [holder.who, aside(holder.owner && `Owner: ${holder.owner}`), aside(holder.note),
@@ -165,7 +155,8 @@ function holdersCard({name, holders, holder_count}) {
       "Mode": (holder) => [holder.mode, otherLocks(holder.with)],
       "Acquired": (holder) => timestamp(serverTime() - holder.held_for_ms),
       "Lease expires": ({left_ms}) => left_ms === null ? "never" : expiry(left_ms),
-      "Action": (holder) => breakButton(name, holder),
+      "Renewed": ({kind}) => kHoldKinds[kind].renewal,
+      "Action": (holder) => breakButton(name, holder, holder.kind),
     }),
     holder_count > holders.length && emptyState(`and ${number(holder_count - holders.length)} more`));
 }
@@ -212,9 +203,9 @@ function lockPage({name}) {
       const [lock, history] = await Promise.all([readName(name), historyCard(name)]);
       const drained = lock.member?.drained;
       return [h("p.summary", {}, lockBadge(lock), roleLinks(lock), lock.member && labelTags(lock.member)),
-        blockNotices(lock), endlessNotice(lock), drained && notice("warn", h("b", {}, "Drained: "), drained),
-        holdersCard(lock), queueCard(lock), poolQueueCard(lock), recordCard("Status record", lock.record),
-        history];
+        await blockNotices(lock), endlessNotice(lock),
+        drained && notice("warn", h("b", {}, "Drained: "), drained), await holdersCard(lock), queueCard(lock),
+        poolQueueCard(lock), recordCard("Status record", lock.record), history];
     },
   };
 }

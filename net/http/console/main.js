@@ -53,6 +53,7 @@ function openPage() {
   if (main.dataset.key !== key) {
     main.dataset.key = key;
     main.replaceChildren(h("div.head"), h("div", {id: "body"}, emptyState("Loading…")));
+    showFreshness({readAt: null});
   }
   show(element(".head"), page.head);
   for (const input of main.querySelectorAll("input")) {
@@ -61,9 +62,14 @@ function openPage() {
   const body = element("#body");
   body.setAttribute("aria-busy", "true");
   poll(async () => {
-    const content = await requireLeader().then(requirePermission).then(page.body).catch(problemNotice);
+    const reading = requireLeader().then(requirePermission).then(page.body);
+    const onOverdue = () => signal.aborted || showFreshness({isOverdue: true});
+    const {content, readAt} = await watchReply(reading, onOverdue).then(
+      (read) => ({content: read, readAt: serverTime()}),
+      (error) => ({content: problemNotice(error), readAt: null}));
     if (signal.aborted) return;
     show(body, content);
+    showFreshness({readAt, isOverdue: false});
     body.removeAttribute("aria-busy");
     document.title = [page.title, clusterName(), "lockd"].filter(Boolean).join(" · ");
   }, signal);
@@ -99,6 +105,6 @@ addEventListener("DOMContentLoaded", () => {
   showHeader();
   show(element("footer"), `Time zone: ${new Intl.DateTimeFormat().resolvedOptions().timeZone}`);
   openPage();
-  poll(readHealth);
+  poll(readHealth, undefined, kPollMs);
   poll(readServers);
 });

@@ -52,10 +52,12 @@ function poolsPage(place) {
     title: "Pools",
     head: listHead("Pools", filterInput(place, "prefix", "Member starts with")),
     async body() {
-      const found = await searchNames({...searchFields(place), only: "members"}, kMembersPerPage);
+      const fields = {...searchFields(place), only: "members"};
+      const found = await searchNames(fields, kMembersPerPage);
       const isPart = found.names.length > 0 && (found.after !== null || String(place.query) !== "");
       return [isPart && notice("plain", `The numbers cover only the ${count(found.names.length, "member")} ` +
         "on this page. Open a pool to see all of its members."),
+      await otherMatchesCard(fields, found),
       searchResult(place, found, [!isPart && totalLine(found.names.length, "member", false),
         poolTable(found.names),
         stripLegend({free: "free", held: "held", drained: "drained", blocked: "blocked"})],

@@ -3,10 +3,21 @@
 
 /** @param {Server} server */
 function serverBadge(server) {
-  if (isSilent(server)) return badge("bad", `No response for ${duration(server.silent_for_ms)}`);
+  if (isSilent(server)) {
+    return badge("bad", `No response for ${server.heard ? "" : "at least "}${duration(server.silent_for_ms)}`);
+  }
+  if (!server.heard) return badge("warn", "No response yet");
   if (server.lost_entries) return badge("bad", "Lost log entries");
   if (server.installing) return badge("warn", "Receiving a snapshot");
   return server.caught_up === false ? badge("warn", "Not caught up") : badge("good", "Up");
+}
+
+/**
+ * A new leader knows nothing about the log of a server that has not replied to it.
+ * @param {Server} server
+ */
+function lagText({heard, lag}) {
+  return heard ? count(lag, "entry", "entries") : "unknown";
 }
 
 /** @param {Server[]} servers */
@@ -18,7 +29,7 @@ function serverTable(servers) {
     "Role": (server) => server.role,
     "Address": (server) => server.address,
     "Version": (server) => server.version,
-    "Lag": (server) => count(server.lag, "entry", "entries"),
+    "Lag": lagText,
   });
 }
 
@@ -90,7 +101,7 @@ function serverPage({name}) {
       const own = groups.filter((group) => group.servers.includes(server.id));
       return [card("", facts({"State": serverBadge(server), "Role": server.role, "Address": server.address,
         "Version": server.version, "Election priority": String(server.priority),
-        "Log index": String(server.match), "Lag": count(server.lag, "entry", "entries")})),
+        "Log index": server.heard ? String(server.match) : "unknown", "Lag": lagText(server)})),
       own.length > 0 && card("Raft groups", groupTable(own)),
       server.id === cluster.health?.node ? await chartsCard() :
         notice("plain", "Each server keeps its own charts. Open the console of this server to see them.")];

@@ -30,6 +30,7 @@ interface Name {
   job?: Job; health?: "ok" | "late" | "overlong" | "failed"; due_ms?: number; late_ms?: number | null;
   pause?: Pause | null;
   failed_periods_ms?: number[]; refuses_former_schedule?: boolean;
+  rerun?: {period_begins_ms: number; failed_or_missed: boolean; flags: string[]};
   member?: Member; pool_waiters?: number; pool_line?: Waiter[];
 }
 interface Found { names: Name[]; after: string | null; missing_groups: number[] }
@@ -50,7 +51,7 @@ interface Health {
 interface Server {
   id: number; address: string; role: string; version: string; silent_for_ms: number; lag: number;
   installing: boolean; priority: number; term: number; match: number;
-  caught_up: boolean; lost_entries: boolean;
+  caught_up: boolean; lost_entries: boolean; heard: boolean;
 }
 interface NameRange { first: string; end: string }
 interface Group {
@@ -74,3 +75,5 @@ interface Place { view: string; name: string; query: URLSearchParams }
 interface Page { title: string; head: Content; body: () => Promise<Content> }
 /** What a dialog sends. `ifUnknown` says what may have happened without a reply; `typed` is the user's text. */
 interface Change { send: () => Promise<unknown>; ifUnknown: string; typed?: string }
+/** The unsaved values of a dialog's fields by id, and what the dialog was about when they were typed. */
+interface Draft { subject: DOMStringMap; texts: Record<string, string> }

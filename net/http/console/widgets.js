@@ -184,20 +184,24 @@ function searchResult(place, found, rows, ifUnused) {
 }
 
 /**
- * If the filter of a list has found nothing, this shows the names of any other kind that it matches.
- * @param {Place} place @param {Found} found
+ * Shows the names of other kinds that the filter of a list matches, unless the list has them too.
+ * @param {Fields} own the search of the list @param {Found} found
  */
-async function otherMatchesCard(place, found) {
-  const {prefix, contains} = searchFields(place);
-  if (found.names.length || !(prefix || contains)) return false;
+async function otherMatchesCard(own, found) {
+  const {prefix, contains} = own;
+  if (own.after || !(prefix || contains)) return false;
   /** @type {[string, string, Fields][]} */
   const kinds = [["Locks in use", "locks", {only: "locks", state: "used"}],
     ["Status records", "locks", {state: "recorded"}], ["Jobs", "jobs", {only: "jobs"}],
     ["Pool members", "locks", {only: "members"}]];
-  const matches = await Promise.all(kinds.map(async ([label, view, fields]) => {
-    const {names, after} = await searchNames({...fields, prefix, contains}, kRowsPerSummary);
-    const links = names.map(({name}) => h("div", {}, link(view, name)));
-    return links.length ? [[label, [links, after !== null && aside("and possibly more")]]] : [];
+  const listed = new Set(found.names.map(({name}) => name));
+  const matches = await Promise.all(kinds.map(async ([label, view, {only, state}]) => {
+    if (queryOf({only, state}) === queryOf({only: own.only, state: own.state})) return [];
+    const {names, after} = await searchNames({only, state, prefix, contains}, listed.size + kRowsPerSummary);
+    const others = names.filter(({name}) => !listed.has(name));
+    const links = others.slice(0, kRowsPerSummary).map(({name}) => h("div", {}, link(view, name)));
+    const hasMore = after !== null || others.length > links.length;
+    return links.length ? [[label, [links, hasMore && aside("and possibly more")]]] : [];
   }));
   const byLabel = matches.flat();
   return byLabel.length > 0 && card("Matches in other lists", facts(Object.fromEntries(byLabel)));

@@ -145,10 +145,10 @@ class ConsoleCallers : public Callers {
     EXPECT_TRUE(browser.becomes_true("(document.querySelector('" + selector + "').click(), true)"))
         << selector;
   }
-  static void sign_in(Browser& browser) {
+  static void sign_in(Browser& browser, const std::string& key = kKey) {
     ASSERT_TRUE(browser.shows("#body", "Use the Access key button"));
     click(browser, "#key");
-    browser.press(kKey);
+    browser.press(key);
     browser.press("Enter");
     ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
   }
@@ -270,6 +270,33 @@ TEST_F(ConsoleCallers, LearnThatTheirKeyWasRevoked) {
   EXPECT_TRUE(browser.shows("#health", "The cluster has a leader"));
 }
 
+TEST_F(ConsoleCallers, KeepTheirTextForTheirNextKeyUntilTheySignOut) {
+  start_at_newest_level(1);
+  allow_ci("*", {lock::Right::write});
+  const auto next_key = kKey + "-next";
+  change({lock::AddKey{"ci", net::digest_of_access_key(next_key), {}, "next"}});
+  call(0, as("alice") + " -X PUT", "/v1/keys/motd?value=old");
+  Browser browser(console_at(0));
+  const auto edited_text = [&] {
+    browser.visit("#/keys/motd");
+    click(browser, "[data-action=edit]");
+    return browser.evaluate("document.querySelector('#edit-value').value");
+  };
+  sign_in(browser);
+  EXPECT_EQ(edited_text(), "old");
+  browser.press(" typed");
+  change({lock::RevokeKey{1}});
+  click(browser, "#edit-dialog button:not([type])");
+  ASSERT_TRUE(browser.shows("#edit-dialog [role=alert]", "Your text is kept"));
+  browser.press("Escape");
+  browser.visit("#/keys/motd");
+  sign_in(browser, next_key);
+  EXPECT_EQ(edited_text(), "old typed");
+  click(browser, "#sign-out");
+  sign_in(browser, next_key);
+  EXPECT_EQ(edited_text(), "old");
+}
+
 TEST_F(ConsoleCallers, BreakAHoldOnlyWithThePermissionOnAllItsNames) {
   start_at_newest_level(1);
   allow_ci("teama/*", {lock::Right::break_holds});
@@ -278,10 +305,21 @@ TEST_F(ConsoleCallers, BreakAHoldOnlyWithThePermissionOnAllItsNames) {
   sign_in(browser);
   browser.visit("#/locks/teama/x");
   click(browser, "[data-action=break]");
+  EXPECT_TRUE(browser.shows("#break-holder", "a name that you may not see"));
+  EXPECT_TRUE(browser.shows("#break-effect", "Only its account can see"));
   for (const auto* key : {"stuck", "Enter"}) browser.press(key);
   ASSERT_TRUE(browser.shows("#break-dialog [role=alert]", "break permission on another name"));
   EXPECT_EQ(browser.evaluate("document.body.innerText.includes('teamb')"), false);
   browser.press("Escape");
+
+  const auto expect_no_button = [&] {
+    browser.visit("#/locks/teama/x");
+    EXPECT_TRUE(browser.shows("#body", "You lack the break permission on teamb/y."));
+    EXPECT_EQ(browser.evaluate("document.querySelector('[data-action=break], [data-action=free]') === null"),
+              true);
+  };
+  change({lock::Allow{"ci", "teamb/*", {lock::Right::see}}});
+  expect_no_button();
 
   change({lock::Allow{"ci", "teamb/*", {lock::Right::break_holds}}});
   browser.visit("#/locks/teama/x");
@@ -290,7 +328,10 @@ TEST_F(ConsoleCallers, BreakAHoldOnlyWithThePermissionOnAllItsNames) {
   for (const auto* key : {"stuck", "Enter"}) browser.press(key);
   ASSERT_TRUE(browser.becomes_true("!document.querySelector('dialog[open]')"));
   click(browser, "[data-action=free]");
-  EXPECT_TRUE(browser.shows("#break-holder", "This also frees teamb/y."));
+  EXPECT_TRUE(browser.shows("#free-holder", "This also frees teamb/y."));
+  change({lock::Disallow{"ci", "teamb/*", {lock::Right::break_holds}},
+          lock::Allow{"ci", "teamb/*", {lock::Right::see}}});
+  expect_no_button();
 }
 
 TEST_F(ConsoleCallers, AreNamedAsTheAuthorsOfABreakAndOfAPause) {

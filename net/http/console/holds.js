@@ -5,19 +5,19 @@ const kUntilHolderStops = "The lock passes on once the holder has stopped, or wh
 
 /** @type {Record<string, {renewal: string, afterBreak: string}>} */
 const kHoldKinds = {
-  session: {renewal: "while its client keeps its session alive",
+  session: {renewal: "renewed while its client keeps its session alive",
     afterBreak: "Its client learns of the break at its next renewal, and lockctl then stops its command. " +
       kUntilHolderStops},
-  script: {renewal: "by lockctl, while its script runs",
-    afterBreak: "At its next renewal, lockctl stops the script, unless that has --on-lost warn. " +
+  script: {renewal: "renewed while its script runs",
+    afterBreak: "At its next renewal, lockctl stops the script (with --on-lost warn, it only warns). " +
       kUntilHolderStops},
-  lease: {renewal: "only on its holder's request",
+  lease: {renewal: "renewed only on its holder's request",
     afterBreak: "lockctl watches no script for this hold, so the break stops no work. The lock stays " +
       "blocked until the holder releases it or its lease expires."},
   endless: {renewal: "",
     afterBreak: "This hold has no expiry, so the lock stays blocked until the holder releases it. If its " +
       "work has ended, free the lock immediately."},
-  unknown: {renewal: "visible only to its account",
+  unknown: {renewal: "only its account sees whether it is renewed",
     afterBreak: "Only its account can see whether it has --while-pid. If so, lockctl stops the script, and " +
       "the lock passes on. Otherwise the lock stays blocked until it is released or its lease expires."},
 };

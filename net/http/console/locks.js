@@ -154,8 +154,8 @@ async function holdersCard({name, holders: listed, holder_count}) {
       "Token": (holder) => String(holder.token),
       "Mode": (holder) => [holder.mode, otherLocks(holder.with)],
       "Acquired": (holder) => timestamp(serverTime() - holder.held_for_ms),
-      "Lease expires": ({left_ms}) => left_ms === null ? "never" : expiry(left_ms),
-      "Renewed": ({kind}) => kHoldKinds[kind].renewal,
+      "Lease expires": ({left_ms, kind}) => left_ms === null ? "never" :
+        [expiry(left_ms), h("div.aside.renewal", {}, kHoldKinds[kind].renewal)],
       "Action": (holder) => breakButton(name, holder, holder.kind),
     }),
     holder_count > holders.length && emptyState(`and ${number(holder_count - holders.length)} more`));

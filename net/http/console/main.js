@@ -105,6 +105,6 @@ addEventListener("DOMContentLoaded", () => {
   showHeader();
   show(element("footer"), `Time zone: ${new Intl.DateTimeFormat().resolvedOptions().timeZone}`);
   openPage();
-  poll(readHealth, undefined, kPollMs);
-  poll(readServers);
+  // Replies are slow during an outage, which is when the header must be current.
+  for (const read of [readHealth, readServers]) poll(read, undefined, kPollMs);
 });

@@ -1,6 +1,7 @@
 #include "sim/shrink/shrink.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -99,7 +100,8 @@ class Shrinker {
            std::ranges::includes(tried_.forced, tried.forced);
   }
 
-  // The first of them that still fails becomes the best one; its number.
+  // The first of them that still fails becomes the best one; its number. No scenario is tried twice, so an
+  // edit that changes nothing, or that undoes another, cannot keep the rounds going.
   std::optional<std::size_t> take_first(const std::vector<Story>& stories) {
     for (std::size_t from = 0; from < stories.size() && !spent(); from += options_.jobs) {
       const auto to = std::min(stories.size(), from + options_.jobs);
@@ -107,7 +109,7 @@ class Shrinker {
       std::vector<std::size_t> numbers;
       for (auto i = from; i < to; ++i) {
         auto scenario = scenario_of(stories[i]);
-        if (!scenario.ok()) continue;
+        if (!scenario.ok() || tried_digests_.contains(scenario->text_digest)) continue;
         // Whatever takes longer is not what is looked for.
         scenario->events_limit = std::min(scenario->events_limit, tried_.events + tried_.events / 4 + 1'000);
         scenarios.push_back(std::move(scenario).value());
@@ -116,6 +118,7 @@ class Shrinker {
       const auto tried = try_each(scenarios, options_.jobs, options_.stop);
       shrunk_.runs += tried.size();
       for (std::size_t i = 0; i < tried.size(); ++i) {
+        tried_digests_.insert(scenarios[i].text_digest);
         if (!reproduces_failure(tried[i])) continue;
         best_ = stories[numbers[i]];
         tried_ = tried[i];
@@ -203,9 +206,9 @@ class Shrinker {
 
   void shorten() {
     constexpr std::int64_t kUnit = 10'000'000;
-    const auto ends = scenario().timeline_ends();
-    if (tried_.simulated < ends)
-      (void)take_first({healed_at(best_, scenario(), Time((tried_.simulated.count() / kUnit + 1) * kUnit))});
+    const auto after_failure = Time((tried_.simulated.count() / kUnit + 1) * kUnit);
+    if (after_failure < scenario().timeline_ends())
+      (void)take_first({healed_at(best_, scenario(), after_failure)});
     bool shorter = true;
     while (shorter && !spent()) {
       const auto now = scenario();
@@ -343,6 +346,7 @@ class Shrinker {
   const ShrinkOptions& options_;
   Story best_;
   Tried tried_;  // the run of best_
+  std::set<std::uint64_t> tried_digests_;
   std::string signature_;
   Shrunk shrunk_;
   unsigned limit_ = 100;  // per cent of the time that the present passes may use up

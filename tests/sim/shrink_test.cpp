@@ -101,6 +101,17 @@ TEST(Shrink, ReducesARunWhoseOwnDrawsForceFaults) {
   EXPECT_GT(server_crashes(shrunk.value()), 0u);
 }
 
+TEST(Shrink, EndsWhenNoEditChangesTheRun) {
+  const auto* text = R"({"raftsim": 1, "name": "amnesia", "cluster": {"servers": 3, "clients": 1},
+    "disk": {"forgets_votes": true}, "workload": [{"program": "locks"}],
+    "timeline": [{"when": {"event": "vote_granted"}, "do": "crash", "select": "event.node", "for": "20ms"},
+                 {"at": "3s", "do": "heal"}]})";
+  const auto shrunk = shrink(text, 1, "small", with_looks(3000));
+  ASSERT_TRUE(shrunk.ok()) << shrunk.error();
+  EXPECT_TRUE(shrunk->finished);
+  EXPECT_LT(shrunk->runs, 300u);
+}
+
 std::string outage(const std::string& program) {
   return R"({"raftsim": 1, "name": "outage", "cluster": {"servers": 1, "clients": 1},
    "timeline": [{"at": "100ms", "do": "crash", "select": "server:1"},

@@ -30,7 +30,8 @@ void Disturbances::set(Place place, std::string_view condition, bool holds, Kind
     const auto faults = faults_.in_force();
     const auto newest = faults.empty() || kind != Kind::service ? "" : faults.rbegin()->second;
     const std::string what(condition);
-    log.open[what] = {previous_, {}, kind, what + (newest.empty() ? "" : " (" + newest + ")")};
+    log.open[what] = {
+        previous_, {}, kind, what + (newest.empty() ? "" : " (" + newest + ")"), run_.queue.now()};
   } else if (!holds && open != log.open.end()) {
     log.closed.push_back(std::move(log.open.extract(open).mapped()));
     log.closed.back().until = run_.queue.now();
@@ -186,7 +187,8 @@ bool Disturbances::look(bool has_world_changed) {
   look_at_cluster();
   for (const auto& [client, refusal] : deployment_.surroundings.put_off) {
     if (refusal.first >= previous_)
-      logs_[client].closed.push_back({previous_, now, Kind::service, "it was refused: " + refusal.second});
+      logs_[client].closed.push_back(
+          {previous_, now, Kind::service, "it was refused: " + refusal.second, refusal.first});
   }
   if (has_topology_changed()) {
     for (const auto& agent : deployment_.clients.agents()) look_at_client(*agent);

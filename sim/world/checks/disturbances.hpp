@@ -25,6 +25,8 @@ class Disturbances {
     Time until{0};
     Kind kind = Kind::service;
     std::string what;  // as in "the cluster had no leader"
+    // The time of the look that found it. Messages show this, because `from` may precede the fault.
+    Time found = from;
   };
   // Counts the servers that cannot serve a client.
   struct Useless {

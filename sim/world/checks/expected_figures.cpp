@@ -60,6 +60,13 @@ std::string measured_text(const Bound& bound, std::uint64_t value) {
          (bound.exits->is_inverted ? "an unlisted code" : std::to_string(*bound.exits->codes.begin()));
 }
 
+// Returns the words that precede the name of a client that runs a command line, or else an empty text.
+std::string command_line_on(const Scenario& scenario, Place place) {
+  if (place == kNobody || place < scenario.machines() || scenario.workload.empty()) return "";
+  const auto& script = scenario.workload_of(place - scenario.machines() + 1).tuning.script;
+  return script ? "`" + script->line + "` on " : "";
+}
+
 Violation missed_limit(const Scenario& scenario, const Bound& bound, const LimitedValue& limited,
                        bool is_high, bool is_cut_off) {
   Violation violation{"expect",
@@ -71,7 +78,8 @@ Violation missed_limit(const Scenario& scenario, const Bound& bound, const Limit
   if (!is_high || !limited.worst) return violation;
   const auto* figure = find_figure(bound.name);
   const bool is_time = figure != nullptr && figure->kind != FigureKind::count;
-  violation.lines.push_back((is_time ? "the worst: " : "the first: ") + limited.example +
+  const auto command = bound.exits ? limited.example : command_line_on(scenario, limited.worst->place);
+  violation.lines.push_back((is_time ? "the worst: " : "the first: ") + command +
                             moment_text(scenario, *limited.worst, is_time ? ", from " : " at "));
   if (!limited.cause.empty()) violation.lines.push_back("its cause: " + limited.cause);
   return violation;

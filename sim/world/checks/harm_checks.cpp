@@ -116,7 +116,7 @@ std::string HarmChecks::cause_of(const Harm& harm) const {
     return std::min(span.until, harm.at) - std::max(span.from, harm.from);
   });
   if (chief == spans.end() || missed_chance(harm)) return "";
-  return chief->what + " from " + rounded(chief->from) +
+  return chief->what + " from " + rounded(chief->found) +
          (chief->until < harm.at ? " to " + rounded(chief->until) : " on");
 }
 
@@ -133,7 +133,7 @@ void HarmChecks::judge(const Harm& harm) {
   }
   Violation violation{"harm_explained", std::move(text)};
   for (const auto& span : disturbances_.of(harm.place, harm.from - kAftermath, harm.at))
-    violation.lines.push_back("from " + rounded(span.from) + " to " + rounded(span.until) + " " + span.what);
+    violation.lines.push_back("from " + rounded(span.found) + " to " + rounded(span.until) + " " + span.what);
   run_.status.fail(std::move(violation), {harm.at, harm.place});
 }
 

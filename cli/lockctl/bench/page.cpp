@@ -27,6 +27,7 @@ svg .high { stroke: var(--violation); } text.value { text-anchor: end; } text.ti
 table { margin-top: 1.5rem; } th { color: var(--soft); padding-left: 0; white-space: nowrap; }
 td { overflow-wrap: anywhere; }
 rect.leaderless { fill: var(--violation); opacity: .18; } rect.unknown { fill: var(--soft); opacity: .15; }
+rect.stall { fill: #f2c94c; opacity: .35; }
 line.change { stroke: var(--inconclusive); stroke-width: 2; }
 line.grid { stroke: var(--line); } .picture { min-width: 44rem; }
 b.p50 { color: var(--mark); } b.p99 { color: var(--violation); }
@@ -62,7 +63,8 @@ struct Line {
 
 class Chart {
  public:
-  Chart(const Course& course, std::size_t slots) : began_(course.began()), length_(course.slot() * slots) {}
+  Chart(const Course& course, std::size_t slots)
+      : began_(course.began()), length_(course.slot() * slots), stalls_(course.stalls()) {}
 
   std::string draw(const std::vector<Line>& lines, const std::vector<LeaderWatch::Leader>& leaders,
                    const std::string& label) const {
@@ -72,7 +74,7 @@ class Chart {
     if (maximum <= 0) maximum = 1;
     const double step = round_step(maximum, 5);
     const int steps = static_cast<int>(std::ceil(maximum / step - kRoundingError));
-    std::string text = shade(leaders) + time_axis();
+    std::string text = shade_stalls() + shade(leaders) + time_axis();
     for (int i = 0; i <= steps; ++i) {
       const auto y = kTop + kHeight - kHeight * i / steps;
       text += cli::svg::line(kLeft, y, kLeft + kWidth, y, "grid") +
@@ -121,6 +123,16 @@ class Chart {
                                                0.0, 1.0) *
                                     kWidth);
   }
+  // Shades the periods in which no operation finished. A follower may name a leader throughout one.
+  std::string shade_stalls() const {
+    std::string text;
+    for (const auto& [from, length] : stalls_) {
+      const auto millis = std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
+      text += cli::svg::rect({x(from), kTop, std::max(3, x(from + length) - x(from)), kHeight}, "stall",
+                             "no operation finished for " + std::to_string(millis) + " ms");
+    }
+    return text;
+  }
   // Shades the periods without a known leader and marks each change of leader.
   std::string shade(const std::vector<LeaderWatch::Leader>& leaders) const {
     std::string text;
@@ -148,6 +160,7 @@ class Chart {
 
   base::Instant began_;
   base::Duration length_;
+  std::vector<Course::Stall> stalls_;
 };
 
 std::string framed(const std::string& title, const std::string& body) {
@@ -194,9 +207,11 @@ std::string bench_page(const std::string& title, const std::vector<Measurement>&
           chart.draw({per_second}, leaders, "throughput over time") +
           "<h2>Latency (ms)</h2>\n<p><b class=\"p50\">Median (p50)</b> and <b class=\"p99\">p99</b></p>\n" +
           chart.draw({p50, p99}, leaders, "latency over time") +
-          "<p>A vertical line marks a leader change. A red area marks a period without a leader, and a gray "
-          "one a period in which the servers above did not show it. "
-          "The latency has a gap where no operation finished.</p>\n");
+          "<p>A vertical line marks a leader change. A yellow area marks a period in which no operation "
+          "finished, "
+          "a red one a period without a leader, and a gray one a period in which the servers above did not "
+          "show "
+          "the leader.</p>\n");
 }
 
 }  // namespace lockctl

@@ -7,6 +7,8 @@ namespace {
 
 constexpr int kSlots = 100;
 constexpr std::size_t kKeptOfSlot = 4096;
+// A shorter gap may be one slow write.
+constexpr base::Duration kStallMin = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -22,14 +24,26 @@ void Latencies::sort() {
 }
 
 void Course::begin(base::Instant now, base::Duration length) {
-  began_ = now;
+  began_ = last_ = now;
   slot_ = std::max(base::Duration(1), length / kSlots);
   slots_.assign(kSlots, Latencies(kKeptOfSlot));
 }
 
 void Course::add(base::Instant now, base::Duration latency) {
   const auto slot = static_cast<std::size_t>((now - began_) / slot_);
-  if (slot < slots_.size()) slots_[slot].add(latency);
+  if (slot >= slots_.size()) return;
+  slots_[slot].add(latency);
+  if (now - last_ >= kStallMin) gaps_.push_back({last_, now - last_});
+  last_ = now;
+  fastest_ = std::min(fastest_.value_or(latency), latency);
+}
+
+std::vector<Course::Stall> Course::stalls() const {
+  auto stalls = gaps_;
+  stalls.push_back({last_, began_ + slot_ * kSlots - last_});
+  const auto least = std::max(kStallMin, 4 * fastest_.value_or(base::Duration(0)));
+  std::erase_if(stalls, [&](const Stall& stall) { return stall.length < least; });
+  return stalls;
 }
 
 void Samples::add(base::Instant now, base::Duration whole, base::Duration first) {

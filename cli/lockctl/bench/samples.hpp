@@ -38,10 +38,20 @@ class Course {
   base::Duration slot() const { return slot_; }
   std::vector<Latencies>& slots() { return slots_; }
 
+  struct Stall {
+    base::Instant from;
+    base::Duration length;
+  };
+  // Returns the periods in which no operation finished for 100 ms, and for four times the lowest latency.
+  std::vector<Stall> stalls() const;
+
  private:
   base::Instant began_;
   base::Duration slot_{1};
   std::vector<Latencies> slots_;
+  base::Instant last_;  // when the latest operation finished
+  std::optional<base::Duration> fastest_;
+  std::vector<Stall> gaps_;
 };
 
 struct Samples {

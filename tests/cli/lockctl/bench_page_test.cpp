@@ -65,6 +65,24 @@ std::vector<std::string> in_latency_chart(Course& course, const std::string& pat
   return {std::sregex_token_iterator(page.begin(), page.end(), regex, 1), {}};
 }
 
+constexpr const char* kStall = "no operation finished for ([^<]*)";
+
+TEST(BenchPage, ShadesAStallThatIsShorterThanASlotAndOneAtTheEnd) {
+  Course course;
+  course.begin(at(0s), 100s);
+  for (auto time = 0ms; time <= 98s; time += 50ms) {
+    if (time <= 200ms || time >= 600ms) course.add(at(time), 2ms);
+  }
+  EXPECT_THAT(in_latency_chart(course, kStall), ElementsAre("400 ms", "2000 ms"));
+}
+
+TEST(BenchPage, DoesNotShadeTheUsualLatencyOfADistantCluster) {
+  Course course;
+  course.begin(at(0s), 3s);
+  for (auto time = 200ms; time < 3s; time += 200ms) course.add(at(time), 200ms);
+  EXPECT_THAT(in_latency_chart(course, kStall), ElementsAre());
+}
+
 TEST(BenchPage, HasRoundTicks) {
   Course course;
   course.begin(at(0s), 3s);

@@ -81,27 +81,38 @@ base::Status clear_report(const Outlets& outlets, const std::vector<std::string>
   return base::Done{};
 }
 
+// The reader of a pipe expects one document, and opening and closing the pipe would end its input.
+base::Status write_to_regular_files(const Outlets& outlets, const std::string& message, const char* type) {
+  auto files = error_files(outlets, {{"", message}}, type);
+  std::error_code absent;
+  std::erase_if(files, [&](const auto& file) { return std::filesystem::is_other(file.first, absent); });
+  return write_files(outlets, files);
+}
+
 }  // namespace
 
 base::Status prepare(const Outlets& outlets, const std::vector<std::string>& inputs) {
-  const auto cleared = clear_report(outlets, inputs);
-  auto files =
-      error_files(outlets, {{"", "raftsim is still running, or it has ended early and printed the reason."}},
-                  "unfinished");
-  // The reader of a pipe expects one document, and opening and closing the pipe would end its input.
-  std::error_code absent;
-  std::erase_if(files, [&](const auto& file) { return std::filesystem::is_other(file.first, absent); });
-  const auto written = write_files(outlets, files);
+  auto ready = clear_report(outlets, inputs);
   for (const auto& [path, kind] : outputs_of(outlets)) {
-    if (auto replaceable = cli::check_replaceable(path, kind); !replaceable) return replaceable;
+    if (ready) ready = cli::check_replaceable(path, kind);
   }
-  return cleared.ok() ? written : cleared;
+  if (ready)
+    ready = write_to_regular_files(
+        outlets, "raftsim is still running, or it has ended early and printed the reason.", "unfinished");
+  if (!ready) (void)write_to_regular_files(outlets, ready.error(), "invalid");
+  return ready;
 }
 
 void publish_errors(const Outlets& outlets, const std::vector<CommandError>& errors) {
   auto written = write_files(outlets, error_files(outlets, errors, "invalid"));
   if (written.ok()) written = tell_github(outlets, github_annotations(errors), markdown(errors));
   if (!written.ok()) complain(written.error());
+}
+
+int refuse(const Outlets& outlets, const CommandError& error) {
+  complain(error.message);
+  publish_errors(outlets, {error});
+  return kUsage;
 }
 
 }  // namespace raftsim

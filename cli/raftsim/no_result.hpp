@@ -19,5 +19,7 @@ struct CommandError {
 base::Status prepare(const Outlets& outlets, const std::vector<std::string>& inputs);
 // Writes the errors that end a command to its outlets. Requires prepare().
 void publish_errors(const Outlets& outlets, const std::vector<CommandError>& errors);
+// Prints the error and publishes it. Returns the exit code of a usage error.
+int refuse(const Outlets& outlets, const CommandError& error);
 
 }  // namespace raftsim

@@ -26,12 +26,6 @@ base::Status join(const std::vector<std::string>& texts, const std::string& path
   return out.flush();
 }
 
-int refuse_results(const Outlets& outlets, const CommandError& error) {
-  complain(error.message);
-  publish_errors(outlets, {error});
-  return kUsage;
-}
-
 }  // namespace
 
 std::vector<std::string> results_files(std::vector<std::string> runs) {
@@ -52,13 +46,13 @@ int report(const ReportAsked& asked) {
   const ::check::SizeLimit limit{net::usable_memory() / 8, "report fewer seeds, or use more memory"};
   for (const auto& path : paths) {
     const auto text = ::check::read_text(path, "a results file", limit);
-    if (!text.ok()) return refuse_results(asked.outlets, {path, text.error()});
+    if (!text.ok()) return refuse(asked.outlets, {path, text.error()});
     const auto read = sim::read_results(text.value(), path, all);
-    if (!read.ok()) return refuse_results(asked.outlets, {path, read.error()});
+    if (!read.ok()) return refuse(asked.outlets, {path, read.error()});
     texts.push_back(text.value());
   }
   if (all.empty())
-    return refuse_results(
+    return refuse(
         asked.outlets,
         {"", "the results contain no scenario; pass directories written by `raftsim run --report`"});
   for (auto& results : all) results.close();
@@ -74,7 +68,7 @@ int report(const ReportAsked& asked) {
   if (const auto ended = ended_line(all); !ended.empty()) print_out("%s\n", ended.c_str());
   if (!asked.outlets.report.empty()) {
     const auto joined = join(texts, asked.outlets.report + "/results.jsonl");
-    if (!joined.ok()) return complain(joined.error()), kUsage;
+    if (!joined.ok()) return refuse(asked.outlets, {"", joined.error()});
   }
   if (const auto published = publish(asked.outlets, all); !published.ok())
     return complain(published.error()), kUsage;

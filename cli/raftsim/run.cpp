@@ -36,12 +36,16 @@ struct Plan {
   std::set<std::string> warned;
 };
 
+int refuse_run(const RunAsked& asked, const std::string& message) {
+  return refuse(asked.outlets, {"", message});
+}
+
 // Adds these variants to the plan. Returns the exit code if the request is invalid.
 std::optional<int> read_scenarios(const RunAsked& asked, const std::vector<sim::VariedSettings>& variants,
                                   Plan& plan) {
   auto files = read_scenario_files(asked.files, variants, plan.warned);
   if (!asked.vary.empty() && (asked.files.size() > 1 || files.front().path != files.back().path))
-    return complain("--vary takes one scenario file"), kUsage;
+    return refuse_run(asked, "--vary takes one scenario file");
   for (const auto& [file, scenario] : files) {
     if (!scenario.ok()) plan.invalid.push_back({file, scenario.error()});
   }
@@ -50,20 +54,19 @@ std::optional<int> read_scenarios(const RunAsked& asked, const std::vector<sim::
     return publish_errors(asked.outlets, plan.invalid), kUsage;
   for (auto& [file, scenario] : files) {
     if (asked.program.empty() && real::has_only_copies(scenario.value()))
-      return complain(file + " has no workload; add one, or run your own program with `--real -- PROGRAM`"),
-             kUsage;
+      return refuse_run(
+          asked, file + " has no workload; add one, or run your own program with `--real -- PROGRAM`");
     if (!asked.seeds.empty() && scenario->schedule)
-      return complain(file + " has a fixed schedule and takes no seeds; remove --seeds"), kUsage;
+      return refuse_run(asked, file + " has a fixed schedule and takes no seeds; remove --seeds");
     if (!asked.seeds.empty()) {
       auto seeds = parse_seeds(asked.seeds);
       if (!seeds)
-        return complain("--seeds " + asked.seeds +
-                        ": expected a seed or a range A..B with A <= B <= 2^53, such as 1..1000"),
-               kUsage;
+        return refuse_run(asked,
+                          "--seeds " + asked.seeds +
+                              ": expected a seed or a range A..B with A <= B <= 2^53, such as 1..1000");
       if (plan.budget && seeds->size() > 1)
-        return complain("--seeds " + asked.seeds + ": --budget takes only the first seed, such as " +
-                        std::to_string(seeds->front())),
-               kUsage;
+        return refuse_run(asked, "--seeds " + asked.seeds + ": --budget takes only the first seed, such as " +
+                                     std::to_string(seeds->front()));
       scenario->seeds = std::move(*seeds);
     }
     const bool swarm = plan.budget || asked.swarm;
@@ -90,7 +93,7 @@ std::optional<int> read_scenarios(const RunAsked& asked, const std::vector<sim::
     plan.invalid.push_back({"", clash});
   }
   if (!clashes.empty()) return publish_errors(asked.outlets, plan.invalid), kUsage;
-  if (plan.all.empty()) return complain("no scenario to run: all were skipped"), kUsage;
+  if (plan.all.empty()) return refuse_run(asked, "no scenario to run: all were skipped");
   return std::nullopt;
 }
 
@@ -117,19 +120,18 @@ base::Result<Variation> variation_of(const RunAsked& asked) {
 std::optional<int> make_plan(const RunAsked& asked, Plan& plan) {
   if (!asked.budget.empty()) {
     const auto budget = base::parse_duration(asked.budget);
-    if (!budget.ok()) return complain("--budget: " + budget.error()), kUsage;
+    if (!budget.ok()) return refuse_run(asked, "--budget: " + budget.error());
     plan.budget = budget.value();
   }
   if (!asked.shard.empty()) {
     const auto shard = parse_shard(asked.shard);
     if (!shard)
-      return complain("--shard " + asked.shard + ": expected i/n with 1 <= i <= n, such as 2/8"), kUsage;
+      return refuse_run(asked, "--shard " + asked.shard + ": expected i/n with 1 <= i <= n, such as 2/8");
     plan.shard = *shard;
     plan.sharded = shard->of > 1;
   }
   auto variation = variation_of(asked);
-  if (!variation.ok())
-    return complain(variation.error()), publish_errors(asked.outlets, {{"", variation.error()}}), kUsage;
+  if (!variation.ok()) return refuse_run(asked, variation.error());
   plan.variation = std::move(variation).value();
   return read_scenarios(asked, plan.variation.first_variants(), plan);
 }
@@ -252,30 +254,29 @@ int run(const RunAsked& asked) {
   if (const auto ready = prepare(asked.outlets, asked.files); !ready.ok())
     return complain(ready.error()), kUsage;
   if (const auto free = cli::check_replaceable(asked.trace, kTraceOutput); !free)
-    return complain(free.error()), kUsage;
+    return refuse_run(asked, free.error());
   if (!asked.program.empty() && !asked.real)
-    return complain("'" + asked.program.front() +
-                    "' is no scenario, and a program needs a real cluster; add --real"),
-           kUsage;
+    return refuse_run(asked, "'" + asked.program.front() +
+                                 "' is no scenario, and a program needs a real cluster; add --real");
   Plan plan;
   if (const auto wrong = make_plan(asked, plan)) return *wrong;
   std::optional<OutputFile> trace;
   if (!asked.trace.empty()) {
     trace.emplace(asked.trace);
-    if (const auto open = trace->flush(); !open.ok()) return complain(open.error()), kUsage;
+    if (const auto open = trace->flush(); !open.ok()) return refuse_run(asked, open.error());
   }
   std::optional<OutputFile> out;
   std::optional<sim::ResultsFile> file;
   if (!asked.outlets.report.empty()) {
     out.emplace(asked.outlets.report + "/results.jsonl");
-    if (const auto open = out->flush(); !open.ok()) return complain(open.error()), kUsage;
+    if (const auto open = out->flush(); !open.ok()) return refuse_run(asked, open.error());
     file.emplace(out->stream());
   }
   const Interruption interruption;
   const Gathering how{file ? &*file : nullptr, asked.json, asked.jobs, {}, &interrupted};
   if (asked.real) {
     const auto ran = run_real(asked, plan.all, how.file, trace ? &trace->stream() : nullptr);
-    if (!ran) return complain(ran.error()), publish_errors(asked.outlets, {{"", ran.error()}}), kUsage;
+    if (!ran) return refuse_run(asked, ran.error());
   } else if (plan.budget) {
     run_for(how, asked, plan);
   } else if (const auto wrong = run_all(how, asked, plan)) {
@@ -283,7 +284,8 @@ int run(const RunAsked& asked) {
   }
   add_invalid_files(how, asked, plan);
   if (out) {
-    if (const auto written = out->flush(); !written.ok()) return complain(written.error()), kInternal;
+    if (const auto written = out->flush(); !written.ok())
+      return refuse_run(asked, written.error()), kInternal;
   }
   Totals totals;
   for (const auto& results : plan.all) totals.add(results);

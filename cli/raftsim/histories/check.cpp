@@ -209,11 +209,7 @@ int check(const CheckAsked& asked) {
   if (const auto ready = prepare(asked.outlets, asked.files); !ready) return complain(ready.error()), kUsage;
   const auto free = cli::check_replaceable(asked.write, kBinaryHistoryOutput);
   const auto settings = free ? check_settings(asked) : free.failure();
-  if (!settings.ok()) {
-    complain(settings.error());
-    publish_errors(asked.outlets, {{"", settings.error()}});
-    return kUsage;
-  }
+  if (!settings.ok()) return refuse(asked.outlets, {"", settings.error()});
   const auto memory = asked.memory > 0 ? asked.memory : default_memory_limit();
   Watchdog watchdog(settings->time, memory);
   ::check::Budget budget;

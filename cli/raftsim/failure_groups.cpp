@@ -60,13 +60,16 @@ base::Result<DrawnFailure> examine_in_child(const Examine& examine) {
   return DrawnFailure{fields.at("why"), fields.at("html"), fields.at("scenario")};
 }
 
-void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
+void leave_undrawn(FailureGroup& group, const std::string& reason) {
+  group.why = cause_of(group.cause->violation);
+  group.html = remarks_html(group.cause->violation, group.why) + no_picture_html(reason);
+}
+
+void examine(FailureGroup& group, const std::string& text, unsigned jobs, Clock::duration time) {
   const auto& scenario = group.results->scenario;
   const auto seed = group.cause->seeds.front();
-  const auto text = unchanged_text(scenario);
-  if (!text) return;
   const auto original = examine_in_child(
-      [&] { return sim::examine_as_it_is(*text, seed, scenario.swarm, scenario.with_option); });
+      [&] { return sim::examine_as_it_is(text, seed, scenario.swarm, scenario.with_option); });
   if (original.ok()) {
     group.why = original->why;
     group.html = original->html;
@@ -74,6 +77,7 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   } else {
     complain("cannot draw a timeline for " + scenario.name + ", seed " + std::to_string(seed) + ": " +
              original.error());
+    leave_undrawn(group, original.error());
   }
   if (scenario.swarm || group.is_repeated || sim::is_missed_limit(group.cause->violation)) return;
   sim::ShrinkOptions options;
@@ -83,7 +87,7 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   options.percent_spent = [&] {
     return static_cast<unsigned>(std::min<std::int64_t>(1000, (Clock::now() - began) * 100 / time));
   };
-  const auto shrunk = examine_in_child([&] { return sim::examine(*text, seed, options); });
+  const auto shrunk = examine_in_child([&] { return sim::examine(text, seed, options); });
   if (!shrunk.ok()) return;
   group.html += "<h3 class=\"shrunk\">The same failure in a smaller run</h3>\n<p>" + markup(shrunk->why) +
                 "</p>\n" + shrunk->html;
@@ -97,7 +101,8 @@ std::string seeds_html(const FailureGroup& group) {
   auto text =
       "<p>This is " +
       (group.results->scenario.schedule ? "the fixed schedule" : "seed " + std::to_string(seeds.front())) +
-      " of " + name + ", which violates <code>" + markup(group.cause->violation.check) + "</code>.";
+      " of " + name + (group.results->scenario.real_arguments ? " with real processes" : "") +
+      ", which violates <code>" + markup(group.cause->violation.check) + "</code>.";
   if (seeds.size() == 1) return text + "</p>\n";
   text += seeds.size() == 2 ? " So does seed " : " So do seeds ";
   for (std::size_t i = 1; i < seeds.size(); ++i) text += (i == 1 ? "" : ", ") + std::to_string(seeds[i]);
@@ -121,6 +126,8 @@ std::string saved_with_the_page(const std::string& text, const std::string& name
 
 std::string replays(const FailureGroup& group, const std::string& folder, const std::string& file) {
   std::string text = "<h4>Reproduce</h4>\n";
+  if (group.results->scenario.real_arguments)
+    text += "<p>The timing of real processes varies, so the failure may take several attempts.</p>\n";
   if (!group.scenario.empty())
     text += "<p>Replay the last run shown above" + saved_with_the_page(group.scenario, file) +
             ":</p>\n<pre class=\"command\">" +
@@ -132,20 +139,10 @@ std::string replays(const FailureGroup& group, const std::string& folder, const 
 
 std::string article(const FailureGroup& group, const std::string& folder, const std::string& file,
                     bool has_id) {
-  const auto* cause = group.cause;
-  std::string detail;
-  if (group.html.empty()) {
-    std::string lines;
-    for (const auto& line : cause->violation.lines) {
-      if (line != cause->violation.what) lines += line + "\n";
-    }
-    if (!lines.empty()) detail += "<pre>" + markup(lines) + "</pre>\n";
-  }
   const auto& scenario = group.results->scenario;
   return "<article class=\"failure\"" + (has_id ? " id=\"f-" + markup(scenario.name) + "\"" : "") +
-         ">\n<h3 class=\"why\">" + markup(group.why.empty() ? cause_of(cause->violation) : group.why) +
-         "</h3>\n" + seeds_html(group) +
-         (scenario.about.empty() ? "" : "<p class=\"story\">" + markup(scenario.about) + "</p>\n") + detail +
+         ">\n<h3 class=\"why\">" + markup(group.why) + "</h3>\n" + seeds_html(group) +
+         (scenario.about.empty() ? "" : "<p class=\"story\">" + markup(scenario.about) + "</p>\n") +
          group.html + replays(group, folder, file) + "</article>\n";
 }
 
@@ -170,10 +167,18 @@ void examine(std::vector<FailureGroup>& groups, unsigned jobs) {
   const bool terminal = isatty(STDERR_FILENO) != 0;
   const auto began = Clock::now();
   const auto count = std::min(groups.size(), kExaminedMax);
-  for (std::size_t i = 0; i < count; ++i) {
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto text = unchanged_text(groups[i].results->scenario);
+    if (!text || i >= count) {
+      leave_undrawn(groups[i],
+                    !text ? text.error()
+                          : "only the first " + std::to_string(kExaminedMax) +
+                                " failures are drawn; run this scenario and seed alone with --report");
+      continue;
+    }
     if (terminal) std::fprintf(stderr, "\r\033[Kanalyzing failure %zu of %zu", i + 1, count);
     const auto left = kTimeOfAll - (Clock::now() - began);
-    examine(groups[i], jobs,
+    examine(groups[i], text.value(), jobs,
             std::max<Clock::duration>(std::chrono::seconds(1), std::min<Clock::duration>(kTimeOfOne, left)));
   }
   if (terminal && count > 0) std::fprintf(stderr, "\r\033[K");

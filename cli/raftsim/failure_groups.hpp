@@ -16,22 +16,21 @@ struct FailureGroup {
   const sim::Cause* cause = nullptr;
   bool is_repeated = false;  // An earlier group, of another scenario, has the same cause.
 
-  // These describe the first failure, and are empty if it was not examined.
+  // examine() fills these in for the first failure.
   std::string why = {};       // one sentence
-  std::string html = {};      // from failure_html()
-  std::string scenario = {};  // the text of its scenario file
+  std::string html = {};      // its details, with a picture or the reason why there is none
+  std::string scenario = {};  // the text of its scenario file; may be empty
 };
 
 // One group of each cause comes before the repeated ones, and the most frequent cause first.
 // `all` must outlive the result.
 std::vector<FailureGroup> group_failures(const std::vector<sim::Results>& all);
 
-// Examines the first kExaminedMax groups, in about a minute in total. Skips a group whose scenario file has
-// changed or is gone.
+// Describes every group, and draws the first kExaminedMax, in about a minute in total.
 void examine(std::vector<FailureGroup>& groups, unsigned jobs);
 
-// Returns one <article> per group. `folder` holds the examined scenarios, named by failure_file().
-// The first article of a scenario has the id "f-NAME".
+// Returns one <article> per group, and requires examine(). `folder` holds the examined scenarios, named by
+// failure_file(). The first article of a scenario has the id "f-NAME".
 std::string failures_html(const std::vector<FailureGroup>& groups, const std::string& folder);
 std::string failure_file(std::size_t group);
 

@@ -29,10 +29,10 @@ std::uint64_t worst_seed(const sim::Results& results) {
 std::string draw_worst_seed(const sim::Results& results) {
   const auto& scenario = results.scenario;
   const auto text = unchanged_text(scenario);
-  if (!text) return "";
+  if (!text) return no_picture_html(text.error());
   const auto seed = worst_seed(results);
-  const auto run = sim::overview_of(*text, seed, scenario.swarm, scenario.with_option);
-  if (!run.ok()) return "";
+  const auto run = sim::overview_of(text.value(), seed, scenario.swarm, scenario.with_option);
+  if (!run.ok()) return no_picture_html(run.error());
   const auto failed = run->record.failure;
   const auto& expected = results.summary.first_expected;
   const auto title = scenario.schedule
@@ -62,32 +62,40 @@ std::string scenario_heading(const sim::Results& results) {
 
 }  // namespace
 
-std::optional<std::string> unchanged_text(const sim::Scenario& scenario) {
-  // The simulator would draw another run than the one that real processes have had.
-  if (scenario.real_arguments) return std::nullopt;
+base::Result<std::string> unchanged_text(const sim::Scenario& scenario) {
+  if (scenario.real_arguments) return base::Error{"it had real processes, and only simulated runs are drawn"};
   const auto now = sim::read_scenario(scenario.file, scenario.varied);
-  if (!now.ok() || now->text_digest != scenario.text_digest) return std::nullopt;
+  if (!now.ok() || now->text_digest != scenario.text_digest)
+    return base::Error{scenario.file + " is missing, or has changed since the run"};
   return now->text;
+}
+
+std::string no_picture_html(const std::string& reason) {
+  return "<p class=\"key undrawn\">This run has no picture: " + cli::markup(reason) + ".</p>\n";
 }
 
 std::string sample_runs_html(const std::vector<sim::Results>& all, unsigned jobs) {
   std::vector<const sim::Results*> drawn;
+  std::map<const sim::Results*, std::string> pictures;
   for (const auto& results : all) {
-    if (results.summary.failures == 0 && !results.digests.empty() && drawn.size() < kDrawnMax)
+    if (results.summary.failures > 0 || results.digests.empty()) continue;
+    if (drawn.size() < kDrawnMax) {
       drawn.push_back(&results);
+    } else {
+      pictures[&results] =
+          no_picture_html("only the first " + std::to_string(kDrawnMax) +
+                          " scenarios without a failure are drawn; run this one alone with --report");
+    }
   }
   const auto answers =
       sim::each_in_a_process(drawn.size(), jobs, [&](std::size_t i) { return draw_worst_seed(*drawn[i]); });
-  std::map<const sim::Results*, std::string> pictures;
-  for (std::size_t i = 0; i < drawn.size(); ++i)
-    pictures[drawn[i]] = answers[i].died ? "<p>The run could not be drawn.</p>\n" : answers[i].text;
-  std::string html = "<section>\n<h2>What the clients experienced</h2>\n";
-  for (const auto& results : all) {
-    html += scenario_heading(results) + pictures[&results];
+  for (std::size_t i = 0; i < drawn.size(); ++i) {
+    const auto& died = answers[i].died;
+    pictures[drawn[i]] =
+        died ? no_picture_html("the analysis process died with " + died->how) : answers[i].text;
   }
-  if (drawn.size() == kDrawnMax && all.size() > kDrawnMax)
-    html += "<p class=\"key\">Only the first " + std::to_string(kDrawnMax) +
-            " scenarios without a failure are drawn. To see another, run it alone with --report.</p>\n";
+  std::string html = "<section>\n<h2>What the clients experienced</h2>\n";
+  for (const auto& results : all) html += scenario_heading(results) + pictures[&results];
   return html + "</section>\n";
 }
 

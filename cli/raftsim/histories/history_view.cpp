@@ -57,6 +57,9 @@ class HistoryLanes {
     height_ += static_cast<int>(ends.size()) * kRow + 4;
   }
 
+  // Shades the part that the page scrolls to.
+  void shade(int from, int to) { bars_ += cli::svg::rect({from, 0, to - from, height_}, "focus"); }
+
   std::string html(int width, const std::string& description) const {
     const auto size = [&](int its_width) {
       return " width=\"" + std::to_string(its_width) + "\" height=\"" + std::to_string(height_) + "\"";
@@ -80,7 +83,7 @@ class HistoryLanes {
   std::string names_;
   std::string bars_;
   std::map<std::size_t, std::pair<int, int>> points_;  // by rank
-  int names_width_ = 90;
+  int names_width_ = 0;
   int height_ = 0;
 };
 
@@ -129,6 +132,7 @@ class ExcerptView {
     }
     std::ranges::sort(ordered_, {}, &Call::rank);
     std::erase_if(holds_, [&](const HistoryHold& hold) { return acquisition_of(hold) == nullptr; });
+    find_wrong_holds();
   }
 
   std::string html() {
@@ -140,7 +144,7 @@ class ExcerptView {
  private:
   using Call = ::check::Excerpt::Call;
   using Role = Call::Role;
-  static constexpr int kWidth = 900, kHoldWidthMin = 100;
+  static constexpr int kWidth = 900, kHoldWidthMin = 110;
 
   std::string moment(std::int64_t at) const { return labels_.moment(at); }
   // Returns null if the excerpt lacks that call.
@@ -151,6 +155,17 @@ class ExcerptView {
              one.operation.op.index() == wanted.op.index();
     });
     return call == excerpt_.calls.end() ? nullptr : &*call;
+  }
+  // The conflict has only the calls that prove the violation, but more holders may have joined them.
+  void find_wrong_holds() {
+    if (conflict_.empty()) return;
+    std::int64_t violated = from_;
+    for (const auto* call : conflict_) violated = std::max(violated, call->operation.end.value_or(from_));
+    for (const auto& hold : holds_) {
+      if (acquisition_of(hold)->role == Role::conflicting) wrong_.insert(hold.acquisition);
+      if (*hold.acquisition->end < violated) continue;
+      for (const auto* excess : excess_holds(holds_, *hold.acquisition->end)) wrong_.insert(excess);
+    }
   }
   static bool is_expiry(const ::check::Operation& operation) {
     return holds_alternative<::check::Expire>(operation.op);
@@ -186,6 +201,7 @@ class ExcerptView {
            (conflict_.empty() ? "" : "<b class=\"conflict\">conflicting operations</b> ") +
            (context_.faults.empty() ? "" : "<b class=\"fault\">fault</b> ") +
            (holds_.empty() ? "" : "A hold lasts from the reply to an acquisition until a release is sent. ") +
+           (wrong_.empty() ? "" : "The holds of a violation are red. ") +
            "A faint call has failed, and a dashed one got no reply. " +
            (excerpt_.has_order  ? "The line joins the points at which the calls take effect."
             : conflict_.empty() ? "No linearization is drawn for this model, or for a history this hard."
@@ -211,8 +227,7 @@ class ExcerptView {
   HistoryLanes::Bar hold_bar(const HistoryHold& hold, int left, int right) {
     const auto& acquisition = *hold.acquisition;
     const auto label = "holds " + (excerpt_.key.empty() ? "the lock" : excerpt_.key);
-    return {left, right, acquisition_of(hold)->role == Role::conflicting ? "hold wrong" : "hold granted hue1",
-            label,
+    return {left, right, wrong_.contains(&acquisition) ? "hold wrong" : "hold granted hue1", label,
             labels_.client(acquisition.client) + " " + label + " from " + moment(*acquisition.end) +
                 (hold.until ? " to " + moment(*hold.until) : " to the end")};
   }
@@ -253,6 +268,20 @@ class ExcerptView {
     }
   }
 
+  // Shades the period that the first wrong hold shares with the following ones.
+  void shade_overlap(const Ranks& ranks, const TimeAxis& axis, HistoryLanes& lanes) const {
+    sim::Time from(0), until = ranks.end();
+    int count = 0;
+    for (const auto& hold : holds_) {
+      const auto [begin, end] = ranks.period_of(hold);
+      if (!wrong_.contains(hold.acquisition) || begin >= until) continue;
+      from = begin;
+      until = std::min(until, end);
+      ++count;
+    }
+    if (count > 1) lanes.shade(axis.x(from), axis.x(until));
+  }
+
   std::string timeline() {
     const Ranks ranks(drawn_moments(), std::ssize(ordered_));
     TimeAxis axis(sim::Time(0), ranks.end());
@@ -268,7 +297,8 @@ class ExcerptView {
       point = points[call] = before + sim::Time(1);
       axis.add(before, point, 10);
     }
-    axis.lay(kWidth);
+    // A violation is not stretched, so that as much of it as possible fits on a screen.
+    axis.lay(conflict_.empty() ? kWidth : 0);
     HistoryLanes lanes;
     lanes.add("faults", fault_bars(from_, to_, [&](std::int64_t at) { return axis.x(ranks.of(at)); }));
     ClientBars by_client;
@@ -291,6 +321,7 @@ class ExcerptView {
            call.rank, axis.x(points[&call])});
     }
     add_clients(by_client, lanes);
+    shade_overlap(ranks, axis, lanes);
     return lanes.html(axis.width(), "timeline of the calls");
   }
 
@@ -345,6 +376,7 @@ class ExcerptView {
   const ::check::Excerpt& excerpt_;
   ::check::Labels& labels_;
   std::vector<HistoryHold> holds_;
+  std::set<const ::check::Operation*> wrong_;  // the acquisitions of the holds that are drawn in red
   ::check::History operations_;
   std::vector<const Call*> ordered_, conflict_;
   // The period that the drawn operations cover.

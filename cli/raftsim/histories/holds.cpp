@@ -1,6 +1,7 @@
 #include "cli/raftsim/histories/holds.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "core/base/overload.hpp"
 
@@ -43,6 +44,24 @@ bool is_end_of(const ::check::Operation& call, const ::check::Operation& acquisi
   if (const auto* run = ::check::outcome<::check::Run>(acquisition)) return run->token == ended_token(call);
   const auto* granted = ::check::outcome<::check::Granted>(acquisition);
   return granted && granted->token == ended_token(call);
+}
+
+std::uint64_t holders_allowed(const ::check::Operation& acquisition) {
+  if (const auto* acquire = get_if<::check::MutexAcquire>(&acquisition.op)) return acquire->permits;
+  const auto* acquire = get_if<::check::Acquire>(&acquisition.op);
+  if (!acquire || acquire->mode == ::check::Mode::exclusive) return 1;
+  return acquire->mode == ::check::Mode::counted ? acquire->limit : std::numeric_limits<std::uint64_t>::max();
+}
+
+bool is_reacquisition(const ::check::Operation& later, const ::check::Operation& earlier) {
+  const auto* acquire = get_if<::check::MutexAcquire>(&later.op);
+  if (!acquire) {
+    const auto* granted = ::check::outcome<::check::Granted>(later);
+    return granted && granted->entries() > 1;
+  }
+  const auto* first = get_if<::check::MutexAcquire>(&earlier.op);
+  if (!first || acquire->permits > 1) return false;
+  return acquire->owner && first->owner ? acquire->owner == first->owner : later.client == earlier.client;
 }
 
 // Pairs the acquisitions with the calls that end them. It receives both in the order of their times.
@@ -104,6 +123,20 @@ std::vector<HistoryHold> holds_of(const ::check::History& history, const std::st
   HoldPairs pairs(anyone_releases);
   for (const auto* call : calls) begins_hold(*call) ? pairs.begin(*call) : pairs.end(*call);
   return pairs.holds();
+}
+
+std::vector<const ::check::Operation*> excess_holds(const std::vector<HistoryHold>& holds, std::int64_t at) {
+  std::vector<const ::check::Operation*> current;
+  std::uint64_t holders = 0, allowed = std::numeric_limits<std::uint64_t>::max();
+  for (const auto& hold : holds) {
+    if (*hold.acquisition->end > at || (hold.until && *hold.until <= at)) continue;
+    const auto is_same = [&](const auto* other) { return is_reacquisition(*hold.acquisition, *other); };
+    if (std::ranges::none_of(current, is_same)) ++holders;
+    allowed = std::min(allowed, holders_allowed(*hold.acquisition));
+    current.push_back(hold.acquisition);
+  }
+  if (holders <= allowed) current.clear();
+  return current;
 }
 
 }  // namespace raftsim

@@ -20,4 +20,8 @@ struct HistoryHold {
 std::vector<HistoryHold> holds_of(const ::check::History& history, const std::string& key,
                                   bool anyone_releases);
 
+// Returns the acquisitions of the holds that exist at the time `at`, if they have more holders than one of
+// them allows, and else none.
+std::vector<const ::check::Operation*> excess_holds(const std::vector<HistoryHold>& holds, std::int64_t at);
+
 }  // namespace raftsim

@@ -189,21 +189,27 @@ std::string cause_in_words(const sim::Examined& run) {
   return cause_of(run.violation);
 }
 
+std::string capitalized(std::string text) {
+  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  return text;
+}
+
 }  // namespace
 
 std::string cause_of(const sim::Violation& violation) {
-  const auto broken = broken_by(violation);
+  auto broken = broken_by(violation);
   const auto at = meanings().find(broken.kind);
-  if (at == meanings().end()) return violation.what;
+  if (at == meanings().end()) return capitalized(violation.what);
+  // The first line of a missed limit names the command line, the client and the time.
+  if (violation.check == "expect" && !violation.lines.empty())
+    broken.detail += "; " + violation.lines.front();
   const std::string meaning = at->second;
   return meaning.substr(0, meaning.size() - 1) + ": " + broken.detail +
          (broken.detail.ends_with('.') ? "" : ".");
 }
 
 std::string cause_of(const sim::Examined& run) {
-  auto text = with_clients(run, cause_in_words(run));
-  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  return text;
+  return capitalized(with_clients(run, cause_in_words(run)));
 }
 
 }  // namespace raftsim

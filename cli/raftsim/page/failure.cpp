@@ -88,18 +88,21 @@ std::string size_of(const sim::Examined& run) {
   return "<p class=\"key\">Smallest run found with this failure: " + text + ".</p>\n";
 }
 
-// Returns the detail lines of the violation.
-std::string remarks(const sim::Examined& run) {
-  std::string text;
-  for (const auto& line : run.violation.lines) text += line + "\n";
-  return run.conflict || text.empty() ? "" : "<pre>" + markup(text) + "</pre>\n";
-}
-
 }  // namespace
 
+std::string remarks_html(const sim::Violation& violation, const std::string& headline) {
+  std::string text;
+  for (const auto& line : violation.lines) {
+    if (line == violation.what || headline.find(line) != std::string::npos) continue;
+    // An indented line is a row of a table or a diagram, and is not wrapped.
+    text += line.starts_with(' ') ? markup(line) + "\n" : "<span>" + markup(line) + "</span>";
+  }
+  return text.empty() ? "" : "<pre class=\"remarks\">" + text + "</pre>\n";
+}
+
 std::string failure_html(const sim::Examined& run) {
-  return remarks(run) + size_of(run) + "<div class=\"run\">\n<h4>The whole run, which fails at " +
-         time_text(run.last) + "</h4>\n" +
+  return (run.conflict ? "" : remarks_html(run.violation, cause_of(run))) + size_of(run) +
+         "<div class=\"run\">\n<h4>The whole run, which fails at " + time_text(run.last) + "</h4>\n" +
          overview_html(run.whole, sim::TimeRange{run.first, run.last}, involved_clients(run)) +
          "<h4>Around the failure</h4>\n" + picture(run, draw_run(run)) + conflict(run) +
          player_html(run.whole, run.last) + passing(run) + "</div>\n";

@@ -15,6 +15,7 @@
 #include "cli/raftsim/page/client_marks.hpp"
 #include "cli/raftsim/page/elections.hpp"
 #include "cli/raftsim/page/names.hpp"
+#include "cli/raftsim/page/selection.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "core/base/duration.hpp"
 
@@ -26,6 +27,7 @@ using sim::Time;
 namespace svg = cli::svg;
 
 constexpr int kLeft = 72, kPlotWidth = 880, kLaneRow = 20, kLaneBar = 16;
+constexpr int kWholeWidth = kLeft + kPlotWidth + 30;
 constexpr std::uint32_t kLanesMax = 16;
 // Latencies are drawn from 1 ms to 100 s.
 constexpr int kDecades = 5, kDecadeHeight = 26;
@@ -49,6 +51,7 @@ class OverviewDrawing {
       : run_(run),
         end_(std::max(run.record.end, Time(1))),
         marks_(client_marks(run)),
+        work_(work_by_hold(run.record)),
         locks_(held_names(run)) {}
 
   std::string draw(const std::optional<sim::TimeRange>& failure, const std::vector<sim::Place>& clients) {
@@ -58,19 +61,16 @@ class OverviewDrawing {
     draw_missed_jobs();
     draw_latencies();
     draw_periods();
-    if (failure) {
-      const auto left = x(failure->from), right = x(failure->until);
-      shapes_ += svg::rect({left, kLaneRow, right - left, y_ - kLaneRow}, "focus") +
-                 clickable(failure->until, failure->until,
-                           svg::line(right, kLaneRow, right, y_, "message culprit",
-                                     "failure at " + time_text(failure->until)));
-    }
     // The player finds the ends of the time axis by the first of these lines, and moves the second.
-    shapes_ +=
-        svg::line(kLeft, y_, kLeft + kPlotWidth, y_, "edge span") + svg::line(0, kLaneRow, 0, y_, "now");
-    return "<svg class=\"overview\" viewBox=\"0 0 " + std::to_string(kLeft + kPlotWidth + 30) + " " +
-           std::to_string(y_ + 8) + "\" role=\"img\" aria-label=\"the whole run\">" + ticks() + shapes_ +
-           marks_on_top() + "</svg>";
+    auto lines =
+        svg::line(kLeft, y_, kLeft + kPlotWidth, y_, "edge span") + svg::line(0, kLaneRow - 4, 0, y_, "now");
+    if (failure) lines += failure_line(*failure);
+    const auto height = y_ + (failure ? kLaneRow : 8);
+    // The vertical lines come first, so that they cover no bar and no label.
+    return "<svg class=\"overview\" viewBox=\"0 0 " + std::to_string(kWholeWidth) + " " +
+           std::to_string(height) + "\" role=\"img\" aria-label=\"the whole run\">" + ticks() + lines +
+           shapes_ + marks_on_top() + "<g class=\"pinned\">" + svg::rect({0, 0, kLeft - 4, height}, "paper") +
+           names_ + "</g></svg>";
   }
 
  private:
@@ -88,14 +88,27 @@ class OverviewDrawing {
   std::string ticks() const {
     // These lead from 1 s to 2, 10 and 30 s, and on to 1, 2, 10 and 30 minutes.
     constexpr int kFactors[] = {2, 5, 3, 2};
-    sim::Duration step =
-        end_ < std::chrono::seconds(3) ? std::chrono::milliseconds(250) : std::chrono::seconds(1);
-    for (int i = 0; end_ / step > 14; ++i) step *= kFactors[i % 4];
+    constexpr int kTicksMax = 14;
+    sim::Duration step(0);
+    for (const int millis : {1, 2, 5, 10, 20, 50, 100, 250, 1000}) {
+      step = std::chrono::milliseconds(millis);
+      if (end_ / step <= kTicksMax) break;
+    }
+    for (int i = 0; end_ / step > kTicksMax; ++i) step *= kFactors[i % 4];
     std::string text;
     for (Time at(0); at <= end_; at += step)
       text += svg::line(x(at), kLaneRow - 4, x(at), y_, "tick") +
               svg::text(x(at), 12, "time", base::format_duration(at));
     return text;
+  }
+
+  std::string failure_line(const sim::TimeRange& failure) const {
+    const auto left = x(failure.from), right = x(failure.until);
+    return svg::rect({left, kLaneRow, right - left, y_ - kLaneRow}, "focus") +
+           clickable(failure.until, failure.until,
+                     svg::line(right, kLaneRow - 4, right, y_ + 4, "message culprit",
+                               "failure at " + time_text(failure.until)) +
+                         svg::text(right, y_ + 16, "verdict", "failure"));
   }
 
   // No bar or line hides a mark, and of two marks the one that was added first is on top.
@@ -105,32 +118,57 @@ class OverviewDrawing {
   }
 
   void begin_lane(const std::string& name, std::size_t rows_max) {
-    shapes_ += svg::line(0, y_ - 2, kLeft + kPlotWidth, y_ - 2, "edge") + svg::text(0, y_ + 12, "name", name);
+    shapes_ += svg::line(0, y_ - 2, kLeft + kPlotWidth, y_ - 2, "edge");
+    names_ += svg::text(0, y_ + 12, "name", name);
     row_ends_.assign(rows_max, 0);
   }
-  // Requires bars in the order of their beginnings. A bar is left out if it is hidden in every row.
-  void add_bar(Time from, std::optional<Time> to, const std::string& classes, const std::string& label,
-               const std::string& title) {
-    const auto left = x(from), right = left + bar_width(from, to);
+  // Returns the top of a row for these pixels, or nullopt if they are hidden in every row. Requires bars in
+  // the order of their beginnings.
+  std::optional<int> take_row(int left, int right) {
     auto row = std::ranges::find_if(row_ends_, [&](int end) { return end <= left + 2; });
     if (row == row_ends_.end()) row = std::ranges::min_element(row_ends_);
-    if (*row >= right) return;
+    if (*row >= right) return std::nullopt;
     *row = right;
-    const auto y = y_ + static_cast<int>(row - row_ends_.begin()) * kLaneRow;
-    shapes_ += clickable(from, to.value_or(end_) - std::chrono::microseconds(1),
-                         svg::bar({left, y, right - left, kLaneBar}, classes, label, title));
+    return y_ + static_cast<int>(row - row_ends_.begin()) * kLaneRow;
+  }
+  void add_bar(Time from, std::optional<Time> to, const std::string& classes, const std::string& label,
+               const std::string& title) {
+    const auto left = x(from), width = bar_width(from, to);
+    if (const auto y = take_row(left, left + width))
+      shapes_ += clickable(from, to.value_or(end_) - std::chrono::microseconds(1),
+                           svg::bar({left, *y, width, kLaneBar}, classes, label, title));
   }
   void end_lane() {
     const auto rows = std::ranges::count_if(row_ends_, [](int end) { return end > 0; });
     y_ += std::max(1, static_cast<int>(rows)) * kLaneRow + 2;
   }
 
+  // Draws the label beside the bar.
+  void add_short_fault(const sim::FaultBand& fault, const std::string& title) {
+    const auto left = x(fault.from),
+               right = left + std::max(6, bar_width(fault.from, fault.to.value_or(fault.from)));
+    const auto width = svg::width_of(fault.what);
+    const bool is_after = right + width <= kWholeWidth || left - width < kLeft;
+    if (const auto y = is_after ? take_row(left, right + width) : take_row(left - width, right))
+      shapes_ += clickable(fault.from, fault.from,
+                           svg::rect({left, *y, right - left, kLaneBar}, "fault", title) +
+                               svg::text(is_after ? right + 4 : left - 4, *y + 12,
+                                         is_after ? "beside" : "beside before", fault.what));
+  }
+
   void draw_faults() {
-    begin_lane("faults", 6);
+    constexpr std::size_t kRowsMax = 6;
+    begin_lane("faults", kRowsMax);
     for (const auto& fault : run_.faults) {
       if (fault.what == "heal") continue;
-      add_bar(fault.from, fault.to.value_or(fault.from), "fault", fault.what,
-              fault.what + (fault.to ? period(fault.from, fault.to) : " at " + time_text(fault.from)));
+      const auto to = fault.to.value_or(fault.from);
+      const auto title =
+          fault.what + (to > fault.from ? period(fault.from, to) : " at " + time_text(fault.from));
+      if (run_.faults.size() <= kRowsMax && bar_width(fault.from, to) < svg::width_of(fault.what)) {
+        add_short_fault(fault, title);
+      } else {
+        add_bar(fault.from, to, "fault", fault.what, title);
+      }
     }
     end_lane();
   }
@@ -183,7 +221,7 @@ class OverviewDrawing {
     int height = 0;
     for (const auto* mark : marks) {
       const auto at = x(mark->at), width = svg::width_of(mark->label);
-      const auto left = std::min(at - 1, kLeft + kPlotWidth + 30 - width);
+      const auto left = std::min(at - 1, kWholeWidth - width);
       std::string label;
       for (int row = 0; label.empty() && row < (mark->is_bad() ? std::ssize(rows) : 1); ++row) {
         auto& labels = rows[static_cast<std::size_t>(row)];
@@ -221,12 +259,13 @@ class OverviewDrawing {
   void draw_client(sim::Place client) {
     const auto name = sim::Faults::name_of(client, run_.machines);
     begin_lane(name, 2);
-    const bool works = std::ranges::count(run_.record.work, client, &sim::RecordedHold::client) > 0;
-    for (const auto& hold : works ? run_.record.work : run_.record.believed) {
+    const bool works = std::ranges::count(work_, client, &sim::RecordedHold::client) > 0;
+    for (const auto& hold : works ? work_ : run_.record.believed) {
       if (hold.client != client) continue;
       const auto hue = hues_.try_emplace(hold.name, hues_.size() % 6).first->second;
+      const auto lock = locks_.fit(hold.name, svg::letters_in(bar_width(hold.from, hold.to)));
       add_bar(hold.from, hold.to, hold.token != 0 ? "granted hue" + std::to_string(hue) : "wrong",
-              locks_.fit(hold.name, svg::letters_in(bar_width(hold.from, hold.to))),
+              hold.token != 0 ? lock : "without " + lock,
               name + (works ? " works under " : " holds ") + hold.name +
                   (hold.token != 0 ? " with token " + std::to_string(hold.token) : " without the lock") +
                   period(hold.from, hold.to));
@@ -243,11 +282,11 @@ class OverviewDrawing {
   void draw_latencies() {
     if (run_.operations.empty()) return;
     begin_lane("latency", 0);
-    const auto top = y_ + kLaneRow, bottom = top + kDecades * kDecadeHeight;
+    const auto top = y_ + kLaneRow + 4, bottom = top + kDecades * kDecadeHeight;
     int line_y = bottom;
     for (const auto* label : {"1ms", "10ms", "100ms", "1s", "10s", "100s"}) {
-      shapes_ += svg::line(kLeft, line_y, kLeft + kPlotWidth, line_y, "tick") +
-                 svg::text(24, line_y + 4, "time", label);
+      shapes_ += svg::line(kLeft, line_y, kLeft + kPlotWidth, line_y, "tick");
+      names_ += svg::text(24, line_y + 4, "time", label);
       line_y -= kDecadeHeight;
     }
     std::set<std::tuple<int, int, bool>> drawn;
@@ -270,7 +309,9 @@ class OverviewDrawing {
   const sim::Overview& run_;
   Time end_;
   std::vector<ClientMark> marks_;
+  std::vector<sim::RecordedHold> work_;
   cli::ShortNames locks_;
+  std::string names_;  // left of the time axis
   std::string shapes_;
   std::vector<std::string> on_top_;
   std::vector<int> row_ends_;                // of the current lane
@@ -290,10 +331,10 @@ std::string overview_html(const sim::Overview& run, const std::optional<sim::Tim
          OverviewDrawing(run).draw(failure, notable_clients(run, involved, kLanesMax)) +
          "</div>\n<p class=\"told\" aria-live=\"polite\">Click a bar or a mark for details.</p>\n"
          "<p class=\"key\">A server's bars are its roles, colored by term; a purple mark is a vote, and a "
-         "red "
-         "one an overwritten log. A client's bars are its holds, and a red mark is a lost lease. Each dot is "
-         "a "
-         "call at the time it was sent: orange if it waited for the lock, and red if it got no reply." +
+         "red one an overwritten log. A client's bars are " +
+         (run.record.work.empty() ? "its holds" : "its work under a lock, in red while it does not hold it") +
+         ", and a red mark is a lost lease. Each dot is a call at the time it was sent: orange if it "
+         "waited for the lock, and red if it got no reply." +
          (failure ? " The red line is the failure." : "") + hidden + "</p>\n" + elections_html(run);
 }
 

@@ -142,6 +142,7 @@ class Player {
     this.root = root;
     this.run = new RecordedRun(JSON.parse(this.part("script").textContent ?? ""));
     this.slider = /** @type {HTMLInputElement} */ (this.part("input[type=range]"));
+    this.events = /** @type {HTMLSelectElement} */ (this.part("select"));
     this.heartbeats = /** @type {HTMLInputElement} */ (this.part("input[type=checkbox]"));
     /** @type {number[]} */
     this.steps = [];
@@ -162,9 +163,10 @@ class Player {
   get now() { return this.steps[this.step]; }
 
   listen() {
-    const events = /** @type {HTMLSelectElement} */ (this.part("select"));
-    events.append(h("option", {value: ""}, "Jump to…"), ...this.run.changes.filter((change) => change.isNotable)
-      .map((change) => h("option", {value: change.at}, `${timeText(change.at)} ${change.text}`)));
+    const {events, run} = this;
+    events.append(h("option", {value: ""}, "Jump to…"),
+      ...run.changes.filter((change) => change.isNotable && run.periodOf(change.at))
+        .map((change) => h("option", {value: change.at}, `${timeText(change.at)} ${change.text}`)));
     events.onchange = () => { if (events.value) this.goTo(Number(events.value)); };
     this.slider.oninput = () => this.show(this.step);
     this.heartbeats.onchange = () => this.findSteps(this.now);
@@ -206,6 +208,7 @@ class Player {
   /** @param {boolean} plays */
   setPlaying(plays) {
     clearInterval(this.timer);
+    if (plays && this.step + 1 === this.steps.length) this.show(0);
     const advance = () => this.step + 1 < this.steps.length ? this.show(this.step + 1) : this.setPlaying(false);
     this.timer = plays ? setInterval(advance, 500) : 0;
     this.part(".play").textContent = plays ? "Pause" : "Play";
@@ -234,6 +237,7 @@ class Player {
     const states = run.data.servers.map((_, server) => run.stateAt(server, now));
     this.part("output").textContent = timeText(now);
     this.slider.setAttribute("aria-valuetext", timeText(now));
+    if (Number(this.events.value) !== now) this.events.value = "";
     this.showCursor();
     this.showWindow();
     this.showLogs(states);
@@ -306,7 +310,7 @@ class Player {
       labelled.add(place);
       shapes.push(h("text.said", {x: x1 + 6, y: y1 + (isDown ? 12 : -5)}, message.kind));
     }
-    shapes.push(h("line.now", {x1: x(this.step), y1: 0, x2: x(this.step), y2: height}));
+    shapes.unshift(h("line.now", {x1: x(this.step), y1: 0, x2: x(this.step), y2: height}));
     svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
     svg.replaceChildren(...shapes);
   }
@@ -342,9 +346,55 @@ class Player {
   }
 }
 
+/**
+ * Centers all parts of the failure if they fit, or else its shaded period. If that is too wide too, shows its end.
+ * @param {Element} view
+ */
+function scrollToFailure(view) {
+  const frame = view.getBoundingClientRect();
+  const spans = ["rect.focus, rect.conflict, rect.hold.wrong", "rect.focus"]
+    .map((selector) => [...view.querySelectorAll(selector)].map((shape) => shape.getBoundingClientRect()))
+    .filter((boxes) => boxes.length)
+    .map((boxes) => [Math.min(...boxes.map((box) => box.left)), Math.max(...boxes.map((box) => box.right))]);
+  if (!spans.length) return;
+  const fitting = spans.find(([left, right]) => right - left <= frame.width);
+  if (fitting) view.scrollLeft += (fitting[0] + fitting[1] - frame.left - frame.right) / 2;
+  else view.scrollLeft += spans[spans.length - 1][1] - frame.right + 40;
+}
+
+/**
+ * Keeps the names of the lanes and the labels of the bars in view while a picture scrolls. Returns a function that
+ * places them at once.
+ * @param {Element} view
+ */
+function pinLabels(view) {
+  const svg = /** @type {SVGSVGElement} */ (view.querySelector("svg"));
+  const names = /** @type {SVGGElement | null} */ (svg.querySelector(".pinned"));
+  const labels = [.../** @type {NodeListOf<SVGTextElement>} */ (svg.querySelectorAll("text.on"))].map((text) => {
+    // A long bar is followed by several labels, and each moves at most up to the next.
+    /** @type {Element | null} */
+    let bar = text;
+    while (bar?.matches("text")) bar = bar.previousElementSibling;
+    const next = text.nextElementSibling;
+    const end = next?.matches("text.on") ? Number(next.getAttribute("x")) :
+      Number(bar?.getAttribute("x")) + Number(bar?.getAttribute("width"));
+    const {x, width} = text.getBBox();
+    return {text, x: x - 4, free: end - x - width - 4};
+  });
+  const namesWidth = names?.getBBox().width ?? 0;
+  const pin = () => {
+    const left = view.scrollLeft / (svg.getScreenCTM()?.a ?? 1);
+    names?.setAttribute("transform", `translate(${left})`);
+    for (const {text, x, free} of labels)
+      text.setAttribute("transform", `translate(${Math.max(0, Math.min(left + namesWidth - x, free))})`);
+  };
+  view.addEventListener("scroll", pin);
+  return pin;
+}
+
 for (const root of document.querySelectorAll(".run")) new Player(root);
-for (const picture of document.querySelectorAll(".scroll")) {
-  const ends = [...picture.querySelectorAll("rect.focus, rect.conflict")]
-    .map((rect) => rect.getBoundingClientRect().right);
-  picture.scrollLeft = Math.max(0, ...ends) - picture.getBoundingClientRect().right + 40;
+for (const view of document.querySelectorAll(".scroll, .wide:has(> .overview)")) {
+  const pin = pinLabels(view);
+  // This also runs once at the start.
+  new ResizeObserver(() => { scrollToFailure(view); pin(); }).observe(view);
 }

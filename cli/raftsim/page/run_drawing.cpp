@@ -30,6 +30,7 @@ constexpr int kMargin = 110;  // space for labels at the right edge
 constexpr std::size_t kVotesNamed = 24;
 const std::string kCounts = "local lease: token ";
 const std::string kOver = "already ended";
+const std::string kUnlocked = "works without the lock";
 
 // Terms use the first three colors.
 std::string client_color(Place client) {
@@ -51,7 +52,10 @@ bool is_named(const sim::Examined& run, Place place) {
 class Drawing {
  public:
   explicit Drawing(const sim::Examined& run)
-      : run_(run), selection_(run), axis_(selection_.from(), selection_.to()) {}
+      : run_(run),
+        selection_(run),
+        axis_(selection_.from(), selection_.to()),
+        work_(work_by_hold(run.whole.record)) {}
 
   RunDrawing draw() {
     place_moments();
@@ -68,9 +72,9 @@ class Drawing {
       return " width=\"" + std::to_string(width) + "\" height=\"" + std::to_string(y_) + "\"";
     };
     return {"<svg class=\"names\"" + size(kNamesWidth) + " aria-hidden=\"true\">" + names_ + "</svg>",
-            "<svg class=\"lanes\"" + size(axis_.width() + kMargin) + " role=\"img\" aria-label=\"" +
-                "timeline from " + time_text(axis_.from()) + " to " + time_text(axis_.to()) + "\">" + under_ +
-                lanes_ + "</svg>"};
+            "<svg class=\"lanes\"" + size(std::max(right_, axis_.width() + kMargin)) +
+                " role=\"img\" aria-label=\"" + "timeline from " + time_text(axis_.from()) + " to " +
+                time_text(axis_.to()) + "\">" + under_ + lanes_ + "</svg>"};
   }
 
  private:
@@ -83,15 +87,15 @@ class Drawing {
                              : 24;
       axis_.add(Time(operation->start), end, width);
     }
-    for (const auto* all :
-         {&run_.whole.record.believed, &run_.whole.record.granted, &run_.whole.record.work}) {
+    for (const auto* all : {&run_.whole.record.believed, &run_.whole.record.granted, &work_}) {
       for (const auto& hold : *all) {
         if (selection_.has(hold) && hold.to.value_or(axis_.to()) >= run_.first - std::chrono::seconds(1))
-          axis_.add(hold.from, hold.to.value_or(axis_.to()), cli::svg::width_of(kCounts) + 14);
+          axis_.add(hold.from, hold.to.value_or(axis_.to()),
+                    cli::svg::width_of(hold.token == 0 ? kUnlocked : kCounts) + 14);
       }
     }
     for (const auto& hold : run_.whole.record.believed) {
-      const auto over = selection_.has(hold) ? ended(hold) : std::nullopt;
+      const auto over = selection_.has(hold) ? end_on_servers(run_.whole.record, hold) : std::nullopt;
       if (!over || *over >= hold.to.value_or(axis_.to())) continue;
       axis_.add(hold.from, *over, cli::svg::width_of(kCounts) + 14);
       axis_.add(*over, hold.to.value_or(axis_.to()), cli::svg::width_of(kOver));
@@ -160,8 +164,9 @@ class Drawing {
       const auto to = fault.to.value_or(fault.from);
       if (fault.from > axis_.to() || to < axis_.from() || (fault.what == "heal" && !fault.to)) continue;
       auto place = box(fault.from, to, 0, kBar);
-      if (!fault.to) place.width = std::max(place.width, cli::svg::width_of(fault.what));
+      if (to == fault.from) place.width = cli::svg::width_of(fault.what);
       if (!put_in_row(place, ends, kRowsMax)) continue;
+      right_ = std::max(right_, place.x + place.width);
       lanes_ += cli::svg::bar(
           place, "fault", fault.what,
           fault.what + ", at " + time_text(fault.from) + (fault.to ? " until " + time_text(*fault.to) : ""));
@@ -176,6 +181,7 @@ class Drawing {
   }
 
   void draw_client(Place client) {
+    const auto top = y_;
     std::vector<int> ends;
     under_ += lane(y_ - 2);
     name(y_, name_of(run_, client), is_named(run_, client) ? "name named" : "name");
@@ -193,26 +199,23 @@ class Drawing {
                                   (operation->end ? " at " + time_text(Time(*operation->end)) : ""));
     }
     y_ += static_cast<int>(ends.size()) * kRow;
-    if (ends.empty() && !selection_.has_holds()) y_ += kRow;
-    if (selection_.has_holds()) draw_local_leases(client);
+    draw_local_leases(client);
     draw_work(client);
-    y_ += errs && ends.size() < 2 && !selection_.has_holds() ? 16 : 8;
+    y_ = std::max(y_, top + kRow + (errs ? 8 : 0)) + 8;
   }
 
-  // Returns when the servers ended the hold, or nullopt if they have not.
-  std::optional<Time> ended(const sim::RecordedHold& believed) const {
-    std::optional<Time> end;
-    for (const auto& granted : run_.whole.record.granted) {
-      if (granted.token == believed.token && granted.name == believed.name) end = granted.to;
-    }
-    return end;
+  // A plain `acquire` exits after its grant, and then no process relies on the lease.
+  static bool is_momentary(const sim::RecordedHold& hold) {
+    return hold.to && *hold.to - hold.from < std::chrono::microseconds(1);
   }
 
   void draw_local_leases(Place client) {
+    bool has_row = false;
     for (const auto& hold : run_.whole.record.believed) {
-      if (hold.client != client || !selection_.has(hold)) continue;
+      if (hold.client != client || !selection_.has(hold) || is_momentary(hold)) continue;
+      has_row = true;
       const auto to = hold.to.value_or(axis_.to());
-      const auto over = ended(hold);
+      const auto over = end_on_servers(run_.whole.record, hold);
       const auto token = "token " + std::to_string(hold.token);
       const auto title = name_of(run_, client) + " relies on " + hold.name + " (" + token + ") from " +
                          time_text(hold.from) + " to " + time_text(to);
@@ -222,14 +225,14 @@ class Drawing {
         lanes_ += cli::svg::bar(box(*over, to, y_, kBar), "wrong", kOver,
                                 title + "; the servers ended the hold at " + time_text(*over));
     }
-    y_ += kRow;
+    if (has_row) y_ += kRow;
   }
 
   void draw_work(Place client) {
     std::vector<int> ends;
-    for (const auto& work : run_.whole.record.work) {
+    for (const auto& work : work_) {
       if (work.client != client || !selection_.has(work)) continue;
-      const std::string label = work.token != 0 ? "works" : "works without the lock";
+      const std::string label = work.token != 0 ? "works" : kUnlocked;
       auto place = box(work.from, work.to.value(), 0, kBar);
       (void)put_in_row(place, ends);
       lanes_ += cli::svg::bar(place, work.token != 0 ? "granted" + client_color(client) : "wrong", label,
@@ -329,6 +332,10 @@ class Drawing {
     under_ =
         cli::svg::rect({std::max(0, from - 1), 16, std::max(3, to - from + 2), y_ - 16}, "focus") + under_;
     for (const auto x : ticks_) under_ += cli::svg::line(x, 16, x, y_, "tick");
+    under_ += cli::svg::line(to, 16, to, y_, "message culprit");
+    const auto label = "failure at " + time_text(run_.last);
+    lanes_ += cli::svg::text(std::max(to, cli::svg::width_of(label) / 2), y_ + 12, "verdict", label);
+    y_ += kBar;
   }
 
   std::string lane(int y) const { return cli::svg::line(0, y, axis_.width(), y, "edge"); }
@@ -336,11 +343,13 @@ class Drawing {
   const sim::Examined& run_;
   Selection selection_;
   TimeAxis axis_;
+  const std::vector<sim::RecordedHold> work_;
   std::vector<int> ticks_;
   std::set<std::tuple<Place, int, std::string>> votes_named_;
   std::string names_;
   std::string under_;
   std::string lanes_;
+  int right_ = 0;  // of the last fault
   int y_ = 0;
 };
 

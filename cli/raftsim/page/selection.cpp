@@ -146,6 +146,27 @@ std::vector<Place> involved_clients(const sim::Examined& run) {
   return places;
 }
 
+std::optional<Time> end_on_servers(const sim::RunRecord& record, const sim::RecordedHold& hold) {
+  const auto granted = std::find_if(record.granted.rbegin(), record.granted.rend(), [&](const auto& one) {
+    return one.token == hold.token && one.name == hold.name;
+  });
+  return granted == record.granted.rend() ? std::nullopt : granted->to;
+}
+
+std::vector<sim::RecordedHold> work_by_hold(const sim::RunRecord& record) {
+  std::vector<sim::RecordedHold> parts;
+  for (const auto& work : record.work) {
+    const auto until = work.to.value_or(record.end);
+    const auto lost = std::clamp(work.token == 0 ? work.from : end_on_servers(record, work).value_or(until),
+                                 work.from, std::max(work.from, until));
+    const bool has_lock = work.token != 0 && (lost > work.from || lost >= until);
+    if (has_lock) parts.push_back({work.client, work.name, work.token, work.from, lost});
+    if (!has_lock || lost < until) parts.push_back({work.client, work.name, 0, lost, until});
+  }
+  std::ranges::stable_sort(parts, {}, &sim::RecordedHold::from);
+  return parts;
+}
+
 int weight(const sim::RecordedMessage& message) {
   static const std::map<std::string, int> kWeights = {
       {"RequestVote", 3}, {"VoteGranted", 3},    {"VoteRefused", 3},     {"TimeoutNow", 3},

@@ -50,6 +50,12 @@ class Selection {
 // Returns the clients that the violation concerns. One may occur several times.
 std::vector<sim::Place> involved_clients(const sim::Examined& run);
 
+// Returns when the servers ended the hold, or nullopt if they have not.
+std::optional<sim::Time> end_on_servers(const sim::RunRecord& record, const sim::RecordedHold& hold);
+// Returns the work of command lines by its beginnings. Work that outlasts its hold is split there, and its
+// second part has the token 0, like all work without the lock.
+std::vector<sim::RecordedHold> work_by_hold(const sim::RunRecord& record);
+
 // Returns the relevance of a message to a failure, from 3 for votes to 0 for heartbeats.
 int weight(const sim::RecordedMessage& message);
 

@@ -22,6 +22,42 @@ using testing::StartsWith;
 const std::string kHostile =
     "</script><img><script>document.write('broken')</script>&" + std::string(90, 'w');
 
+// The tests call these functions in the page.
+constexpr const char* kPageFunctions = R"js(
+window.all = (selector, root = document) => [...root.querySelectorAll(selector)];
+// Returns the share of its width that can be seen without scrolling sideways.
+window.inView = (shape) => {
+  const [box, frame] = [shape, shape.closest('.scroll, .wide')].map(e => e.getBoundingClientRect());
+  return (Math.min(box.right, frame.right) - Math.max(box.left, frame.left)) / box.width;
+};
+// Returns the elements at its middle, the topmost first.
+window.stackAt = (shape) => {
+  shape.scrollIntoView({block: 'center'});
+  const box = shape.getBoundingClientRect();
+  return document.elementsFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+};
+// Returns the texts whose contrast is below the 4.5:1 of WCAG 2.
+window.faintTexts = () => {
+  const channels = (color) => color.match(/[\d.]+/g)?.map(Number) ?? [0, 0, 0, 0];
+  const luminance = (color) => [.2126, .7152, .0722].reduce((sum, weight, i) => sum + weight *
+    (color[i] <= 10 ? color[i] / 3294 : ((color[i] / 255 + .055) / 1.055) ** 2.4), .05);
+  const over = (back, color, opacity = 1) =>
+    back.map((part, i) => part + (color[i] - part) * (color[3] ?? 1) * opacity);
+  const background = (e) =>
+    e ? over(background(e.parentElement), channels(getComputedStyle(e).backgroundColor)) : [255, 255, 255];
+  const contrast = (e) => {
+    const bar = e.matches('text.on') && e.previousElementSibling;
+    if (bar && !bar.matches('rect')) return contrast(bar);
+    const style = getComputedStyle(bar || e);
+    const back = luminance(bar ? over(background(e), channels(style.fill), style.opacity) : background(e));
+    const front = luminance(channels(getComputedStyle(e)[e.matches('text') ? 'fill' : 'color']));
+    return Math.max(back / front, front / back);
+  };
+  return all('main :not(script, title, option, select, button)')
+    .filter(e => e.firstChild?.nodeValue?.trim() && contrast(e) < 4.5).map(e => e.outerHTML).slice(0, 5);
+};
+)js";
+
 class PageInABrowser : public testing::TestWithParam<int> {
  protected:
   void SetUp() override {
@@ -67,6 +103,18 @@ class PageInABrowser : public testing::TestWithParam<int> {
     browser_->call("Emulation.setDeviceMetricsOverride",
                    {{"width", GetParam()}, {"height", 800}, {"deviceScaleFactor", 1}, {"mobile", false}});
     ASSERT_TRUE(browser_->becomes_true("innerWidth === " + std::to_string(GetParam())));
+    // The page reacts to its new width before the next frame is painted.
+    value(std::string(kPageFunctions) +
+          "requestAnimationFrame(() => requestAnimationFrame(() => { window.isPainted = true; }))");
+    ASSERT_TRUE(browser_->becomes_true("window.isPainted === true"));
+  }
+  void expect_readable() {
+    for (const std::string scheme : {"dark", "light"}) {
+      const nlohmann::json feature{{"name", "prefers-color-scheme"}, {"value", scheme}};
+      browser_->call("Emulation.setEmulatedMedia", {{"features", nlohmann::json::array({feature})}});
+      ASSERT_TRUE(becomes_true("matchMedia('(prefers-color-scheme: " + scheme + ")').matches"));
+      EXPECT_EQ(value("faintTexts()"), nlohmann::json::array()) << scheme;
+    }
   }
 
   nlohmann::json value(const std::string& expression) { return browser_->evaluate(expression); }
@@ -123,6 +171,9 @@ TEST_P(PageInABrowser, StepsThroughAnElection) {
   EXPECT_THAT(text(".flying li"), HasSubstr("(never arrives)"));
   jump_to("is leader in term 2");
   EXPECT_THAT(text(".changes li"), HasSubstr("VoteGranted, term 2"));
+  EXPECT_THAT(text("option:checked"), HasSubstr("is leader in term 2"));
+  click(".next");
+  EXPECT_EQ(text("option:checked"), "Jump to…");
 }
 
 TEST_P(PageInABrowser, ShowsEntriesBeingOverwritten) {
@@ -167,11 +218,22 @@ TEST_P(PageInABrowser, DrawsALongRunInWindows) {
   EXPECT_LT(value("document.documentElement.outerHTML.length"), 2'000'000);
 }
 
-TEST_P(PageInABrowser, ShowsTheOriginalRunAboveTheShrunkOne) {
+TEST_P(PageInABrowser, ShowsTheOriginalRunAboveTheShrunkOneWithItsCrash) {
   open("raftsim init amnesia && raftsim run scenario.json");
   EXPECT_THAT(text(".why"), HasSubstr("A server lost its vote in a crash"));
   EXPECT_EQ(value("document.querySelectorAll('.run .servers').length"), 2);
   EXPECT_EQ(value("document.querySelector('.servers').querySelectorAll('tr').length"), 4);
+  const std::string shrunk = ".shrunk ~ .run ";
+  EXPECT_THAT(text(shrunk + ".overview .time"), HasSubstr("0s|5ms|10ms|"));
+  for (const std::string picture : {".overview", ".lanes"}) {
+    const auto shapes = "all('" + shrunk + picture + " :is(rect.fault, text.fault, .beside)')";
+    EXPECT_THAT(value(shapes + ".map(e => e.textContent).join('|')").get<std::string>(),
+                testing::ContainsRegex("\\|crash server [0-9]$"));
+    EXPECT_EQ(value(shapes + ".every(e => inView(e) > .5)"), true) << picture;
+  }
+  EXPECT_EQ(value("all('.overview rect.fault').every(e => stackAt(e)[0] === e)"), true);
+  EXPECT_EQ(value("all('.overview .name').every(e => inView(e) > .9)"), true);
+  expect_readable();
 }
 
 TEST_P(PageInABrowser, DrawsAViolationWithItsNeighborsAndAPassWithItsOrder) {
@@ -187,15 +249,53 @@ TEST_P(PageInABrowser, DrawsAViolationWithItsNeighborsAndAPassWithItsOrder) {
   EXPECT_THAT(text(".passed tbody tr"), HasSubstr("client " + kHostile + "write 5line 2okline 3"));
 }
 
-TEST_P(PageInABrowser, DrawsTwoHoldsOfALockAsOverlappingBars) {
+// Returns a history in which `good_holds` precede the holds of several clients at once. The name of a client
+// has its number between `prefix` and `suffix`.
+std::string overlapping_holds(int good_holds, int clients, const std::string& prefix = "",
+                              const std::string& suffix = "") {
   std::string rows = "time,process,type,f\n";
   int time = 100;
-  for (const std::string call : {"1,acquire", "2,acquire", "1,release", "2,release"}) {
-    for (const std::string type : {"invoke", "ok"})
-      rows += std::to_string(++time) + ",worker-in-the-eastern-zone-" + call.substr(0, 1) + ".example.com," +
-              type + call.substr(1) + "\n";
+  const auto call = [&](int client, const char* what) {
+    for (const auto* type : {",invoke,", ",ok,"})
+      rows += std::to_string(++time) + "," + prefix + std::to_string(client) + suffix + type + what + "\n";
+  };
+  for (int i = 0; i < good_holds; ++i) {
+    for (const auto* what : {"acquire", "release"}) call(1 + i % clients, what);
   }
-  write("locks.csv", rows);
+  for (const auto* what : {"acquire", "release"}) {
+    for (int client = 1; client <= clients; ++client) call(client, what);
+  }
+  return rows;
+}
+
+TEST_P(PageInABrowser, ShowsAllHoldsOfAViolationInRedAndInView) {
+  write("late.csv", overlapping_holds(30, 2));
+  write("short.csv", overlapping_holds(0, 2));
+  write("three.csv", overlapping_holds(1, 3));
+  open("raftsim check late.csv short.csv three.csv");
+  EXPECT_EQ(value("all('.scroll').map(e => all('rect.hold.wrong', e).length)"), nlohmann::json({2, 2, 3}));
+  EXPECT_EQ(value("all('rect.hold.granted', all('.scroll')[2]).length"), 1);
+  EXPECT_GT(value("Math.min(...all('rect.hold.wrong').map(inView))"), GetParam() > 1000 ? .99 : .45);
+  EXPECT_GT(value("Math.min(...all('rect.hold.wrong + text').map(inView))"), .99);
+  expect_readable();
+}
+
+TEST_P(PageInABrowser, ShowsWorkAfterTheEndOfItsHoldInRedAndTheWholeRemedy) {
+  write("s.json", R"({"raftsim": 1, "name": "overlap", "seeds": [1], "cluster": {"servers": 1, "clients": 2},
+    "workload": [{"command": "lockctl acquire -t 2s deploy || exit; sleep 4; lockctl release deploy"}],
+    "timeline": [{"at": "1s", "do": "heal"}]})");
+  open("raftsim run s.json");
+  EXPECT_THAT(text(".why"), HasSubstr("began its work under deploy"));
+  EXPECT_THAT(text(".overview text.wrong"), StartsWith("without deploy|without deploy"));
+  EXPECT_THAT(text(".lanes text.wrong"), StartsWith("works without the lock"));
+  EXPECT_GT(value("inView(document.querySelector('.lanes rect.wrong'))"), .4);
+  EXPECT_EQ(text(".lanes .believes"), "");
+  EXPECT_THAT(text("pre"), HasSubstr("add --while-pid $$"));
+  EXPECT_EQ(value("all('pre:not(.command)').every(e => e.scrollWidth <= e.clientWidth)"), true);
+}
+
+TEST_P(PageInABrowser, DrawsTwoHoldsOfALockAsOverlappingBars) {
+  write("locks.csv", overlapping_holds(0, 2, "worker-in-the-eastern-zone-", ".example.com"));
   open("raftsim check locks.csv");
   EXPECT_THAT(text(".why"), HasSubstr(R"(returned "ok" at time 104 (line 5), while)"));
   EXPECT_THAT(text("rect.hold"),
@@ -260,6 +360,57 @@ TEST_P(PageOnADesktop, LinksEachScenarioToACardWithItsOwnNumbers) {
   }
 }
 
+TEST_P(PageOnADesktop, SaysOnEachCardWithoutAPictureWhyItHasNone) {
+  for (int i = 1; i <= 12; ++i) write_failing("s" + std::to_string(i), 1);
+  open("raftsim run s*.json");
+  EXPECT_EQ(value("all('article:has(.overview)').length"), 5);
+  EXPECT_EQ(value("all('article:not(:has(.overview)) .undrawn').length"), 7);
+  EXPECT_THAT(text(".undrawn"), HasSubstr("only the first 5 failures are drawn; run this scenario"));
+  shell("mkdir run; mv results.jsonl run; rm s1.json; raftsim report run -o .");
+  EXPECT_THAT(read("index.html"), HasSubstr("no picture: s1.json is missing, or has changed since the run"));
+}
+
+TEST_P(PageOnADesktop, SaysThatAFailureHadRealProcesses) {
+  write("s.json", R"({"raftsim": 1, "name": "own", "cluster": {"servers": 1}})");
+  shell("TMPDIR=$PWD raftsim run --real s.json --report . -- false");
+  open_page();
+  EXPECT_THAT(text("article p"), HasSubstr("of own with real processes"));
+  EXPECT_THAT(text("article .undrawn"), HasSubstr("only simulated runs are drawn"));
+}
+
+TEST_P(PageOnADesktop, NamesTheCommandThatALeaseHasKilledAndTheStartOfItsFault) {
+  open(
+      "raftsim init lease && sed -i 's/\"ttl\": \"[0-9a-z]*\"/\"ttl\": \"15s\"/' scenario.json && "
+      "raftsim run scenario.json --seeds 1");
+  EXPECT_THAT(text(".why"), HasSubstr("`lockctl run -t 15s deploy -- sleep 50` on client "));
+  EXPECT_THAT(text("article pre"), HasSubstr(") from 25s on"));
+  // What comes later is drawn on top.
+  EXPECT_EQ(value("all('.overview :is(.culprit, .now)').every(line => all('.overview :is(.on, .mark)').every("
+                  "label => line.compareDocumentPosition(label) & Node.DOCUMENT_POSITION_FOLLOWING))"),
+            true);
+  expect_readable();
+}
+
+TEST_P(PageOnADesktop, PlaysFromTheStartAtTheLastStep) {
+  write_failing("s", 1);
+  open("raftsim run s.json");
+  EXPECT_EQ(value("{ const [slider, play] = all('.slider input, .play').reverse(); slider.value = slider.max;"
+                  "play.click(); [slider.value, play.textContent] }"),
+            nlohmann::json::array({"0", "Pause"}));
+  EXPECT_TRUE(becomes_true("document.querySelector('.slider input').value > 0"));
+}
+
+TEST_P(PageOnADesktop, ShowsEveryUsageErrorInsteadOfARunningCommand) {
+  write_failing("s", 1);
+  write("mine", "notes");
+  for (const std::string option : {"--budget x", "--shard x", "--trace mine", "--junit mine"}) {
+    shell("raftsim run s.json --report . " + option);
+    EXPECT_THAT(read("index.html"), Not(HasSubstr("still running"))) << option;
+  }
+  open("raftsim run s.json --seeds x");
+  EXPECT_THAT(text("article"), StartsWith("--seeds x: expected a seed"));
+}
+
 TEST_P(PageOnADesktop, ShowsTheAffectedOneOfManyClients) {
   write("s.json", R"({"raftsim": 1, "name": "many", "seeds": [1], "cluster": {"servers": 1},
     "workload": [{"command": "lockctl run -t 2s --shared other -- sleep 6", "clients": 20},
@@ -286,15 +437,21 @@ TEST_P(PageOnADesktop, ShowsTheClocksAsAReplayDoes) {
   EXPECT_THAT(text(".servers td:last-child"), StartsWith("+0.0" + replayed.str(1)));
 }
 
-TEST_P(PageOnADesktop, OfABenchmarkThroughAFollowerDoesNotDenyTheLeader) {
+TEST_P(PageOnADesktop, OfABenchmarkThroughAFollowerShadesAPauseAndDoesNotDenyTheLeader) {
   shell(R"sh(export LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=
     lockctl dev up --dir . --servers 3
     follower=$(lockctl dev status | awk '$4 != "leader" { address = $2 } END { print address }')
-    lockctl bench --endpoints "$follower" --clients 1 --secs 1s --report index.html
+    lockctl bench --endpoints "$follower" --workload status --clients 1 --warmup 0s --secs 2s --report index.html &
+    until lockctl ls | grep -q bench/ || ! kill -0 $!; do :; done
+    lockctl dev pause leader
+    wait
+    lockctl dev resume all
     lockctl dev down)sh");
   open_page();
   EXPECT_THAT(text("text.leader, rect.unknown"), HasSubstr("leader "));
   EXPECT_THAT(text("svg"), Not(HasSubstr("no leader")));
+  EXPECT_THAT(text("rect.stall"), StartsWith("no operation finished for "));
+  expect_readable();
 }
 
 INSTANTIATE_TEST_SUITE_P(Widths, PageOnADesktop, testing::Values(1280));

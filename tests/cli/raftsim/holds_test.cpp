@@ -39,6 +39,26 @@ TEST(HistoryHolds, AreNotDrawnIfTheirOwnerReleasesBeforeTheReply) {
   EXPECT_THAT(holds({acquire, call(2, ::check::MutexRelease{"ann"}, 5)}), ElementsAre("1 until 5"));
 }
 
+std::size_t excess_of(const std::vector<::check::Op>& acquisitions,
+                      const std::vector<std::uint64_t>& clients) {
+  ::check::History history;
+  for (std::size_t i = 0; i < clients.size(); ++i)
+    history.push_back(call(clients[i], acquisitions[i], 0, ::check::Granted{i + 1}));
+  return excess_holds(holds_of(history, "a", false), 10).size();
+}
+
+TEST(HistoryHolds, AreInExcessOnlyBeyondWhatTheirLockAllows) {
+  const ::check::MutexAcquire permit{{}, 2};
+  ::check::Acquire shared;
+  shared.mode = ::check::Mode::shared;
+  EXPECT_EQ(excess_of({kAcquire, kAcquire, kAcquire}, {1, 2, 3}), 3u);
+  EXPECT_EQ(excess_of({kAcquire, kAcquire}, {1, 1}), 0u);
+  EXPECT_EQ(excess_of({permit, permit}, {1, 2}), 0u);
+  EXPECT_EQ(excess_of({permit, permit, permit}, {1, 1, 2}), 3u);
+  EXPECT_EQ(excess_of({shared, shared}, {1, 2}), 0u);
+  EXPECT_EQ(excess_of({shared, ::check::Acquire{}}, {1, 2}), 2u);
+}
+
 TEST(HistoryHolds, OfLockdEndWhenTheirLeaseMayExpire) {
   const ::check::Operation expiry{4, "a", ::check::Expire{1}, 7, {}, {}};
   EXPECT_THAT(

@@ -5,6 +5,7 @@
 #include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"
 #include "core/base/plural.hpp"
+#include "sim/workloads/scripts/script.hpp"
 
 namespace sim {
 namespace {

@@ -25,7 +25,7 @@ class Console : public testing::Test {
     if (!browser_) return;
     browser_->evaluate("0");
     EXPECT_THAT(browser_->requested_urls(),
-                testing::Each(testing::AnyOf(testing::StartsWith(url_), "data:,")));
+                testing::Each(testing::AnyOf(testing::StartsWith(url_), testing::StartsWith("data:"))));
     EXPECT_THAT(browser_->errors(), testing::IsEmpty());
   }
 

@@ -55,9 +55,10 @@ TEST_F(Console, ExplainsLostServers) {
   EXPECT_TRUE(browser.shows("#body", "no locks are granted until a majority runs again"));
   // The server cannot tell whether the other two are dead or serve clients without it.
   EXPECT_EQ(each("#elsewhere a", "checkVisibility()"), json({false}));
-  choose("Are the other servers running?");
+  browser.evaluate("document.querySelector('#elsewhere summary').click()");
+  EXPECT_TRUE(browser.becomes_true("document.querySelector('#elsewhere a').checkVisibility()"));
   browser.evaluate("showHeader()");
-  EXPECT_EQ(each("#elsewhere a", "checkVisibility()"), json({true}));
+  EXPECT_EQ(each("#elsewhere details", "open"), json({true}));
 }
 
 TEST_F(Console, MarksItsRowsAsOldWhileItsServerIsFrozen) {

@@ -39,7 +39,10 @@ def raftsim(command, options, script, folder):
     file = pathlib.Path(folder) / "worker.sh"
     file.write_text(script)
     file.chmod(0o755)
-    return subprocess.run(["raftsim", command, "--real", EXAMPLE / "scenario.json", "--with", "chaos", "--copies", "3",
+    # A hold counts as forgotten only after the faults, which would otherwise last for the whole budget of `shrink`.
+    scenario = pathlib.Path(folder) / "scenario.json"
+    scenario.write_text('{"raftsim": 1, "name": "worker", "timeline": [{"at": "20s", "do": "heal"}]}')
+    return subprocess.run(["raftsim", command, "--real", scenario, "--with", "chaos", "--copies", "3",
                            *options, "--", file], capture_output=True, text=True, cwd=folder,
                           env={**os.environ, "TMPDIR": folder}, timeout=900, check=False)
 

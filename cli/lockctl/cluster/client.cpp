@@ -99,6 +99,7 @@ const client::Client& ClusterClient::protocol() const {
 client::CallId ClusterClient::start(client::Question question, std::optional<base::Duration> within,
                                     lock::Consistency consistency, Handlers handlers) {
   auto asked = question;
+  if (!driver_.session()) history_.forget_grants();
   const auto begun = history_.begin(question);
   const bool stale =
       base::holds_alternative<lock::Query>(question) && consistency == lock::Consistency::stale;

@@ -41,6 +41,11 @@ client::Recorded as_written(client::Recorded call) {
 
 HistoryRecorder::HistoryRecorder() : client_(has_history() ? new_number() : 0) {}
 
+void HistoryRecorder::set_asker(client::Asker asker) {
+  if (asker_ && asker_->session != asker.session) forget_grants();
+  asker_ = std::move(asker);
+}
+
 // What is given back by its token does not end with the session, whichever of them is answered first.
 HistoryRecorder::Call HistoryRecorder::begin(const client::Question& question) {
   const auto now = net::now();

@@ -19,7 +19,9 @@ class HistoryRecorder final : private client::Recorder {
   ~HistoryRecorder() override;
 
   // What is told after its session's end was asked by that session.
-  void set_asker(client::Asker asker) { asker_ = std::move(asker); }
+  void set_asker(client::Asker asker);
+  // Reports that the last session has ended, so that no later request gives back its grants.
+  void forget_grants() { bound_.clear(); }
   struct Call {
     base::Instant begun;
     std::optional<Placeholder> placeholder = {};  // the call with an unknown outcome

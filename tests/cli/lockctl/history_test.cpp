@@ -1,6 +1,7 @@
 // Tests the histories that `lockctl --history` records and what `raftsim check` says of them.
 #include <gmock/gmock.h>
 
+#include "cli/lockctl/cluster/history_recorder.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {
@@ -20,6 +21,28 @@ TEST_F(RecordedHistory, ThatANestedCallCannotWriteDoesNotStopIt) {
       start("$L --history $F.h run $N -- sh -c 'rm $F.h; mkdir $F.h; $L run $N -- echo ran'").wait();
   EXPECT_EQ(end.out, "ran\n");
   EXPECT_THAT(end.err, testing::HasSubstr("the history is incomplete"));
+}
+
+// The history of a process cannot be turned off again, so a child records it.
+TEST_F(RecordedHistory, DoesNotGiveBackAGrantOfAnExpiredSessionWithTheNextOne) {
+  const auto file = run("printf %s $F.h").out;
+  const auto record = [&] {
+    if (!lockctl::begin_history(file, "the test")) ::_exit(1);
+    lockctl::HistoryRecorder recorder;
+    const auto call = [&](std::uint64_t session, const client::Question& question, const lock::Reply& reply) {
+      const auto begun = recorder.begin(question);
+      recorder.set_asker({lock::SessionId(session), {}});
+      recorder.finish(question, begun, {{}, reply, {}, {}}, {});
+    };
+    lock::Acquire acquire;
+    acquire.locks = {{"a"}};
+    call(1, lock::Operation(acquire), lock::Granted{.token = lock::Token(5), .lease = {}});
+    call(2, lock::Operation(acquire), lock::Granted{.token = lock::Token(7), .lease = {}});
+    call(2, client::CloseSession{}, lock::SessionClosed{});
+    ::_exit(0);
+  };
+  ASSERT_EXIT(record(), testing::ExitedWithCode(0), "");
+  EXPECT_EQ(run("grep leave $F.h | grep -o '\"token\": [0-9]*'").out, "\"token\": 7\n");
 }
 
 // The release is not recorded, so the second grant comes during the renewed lease.

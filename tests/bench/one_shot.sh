@@ -73,8 +73,8 @@ measure() { (cd "$directory" && command_times "$rounds" "${rows[@]}" </dev/null 
 print_table() {
   printf '\n| command | time | page faults | ratio to flock | ratio to run |\n|---|---|---|---|---|\n'
   awk -F '\t' 'NR == 1 { flock = $2 } /^`lockctl run/ { run = $2 }
-    { printf "| %s | %.2f ms | %d | %.2f | %s |\n", $1, $2, $3, $2 / flock, /^`lockctl/ ? sprintf("%.2f", $2 / run) : "" }' \
-    "$directory/$1"
+    { to_run = /^`lockctl/ ? sprintf("%.2f", $2 / run) : "" }
+    { printf "| %s | %.2f ms | %d | %.2f | %s |\n", $1, $2, $3, $2 / flock, to_run }' "$directory/$1"
 }
 
 for system in "${systems[@]}"; do

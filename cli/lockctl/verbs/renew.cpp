@@ -1,4 +1,5 @@
 // lockctl renew: extends the lease of a detached hold.
+#include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"

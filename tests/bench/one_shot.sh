@@ -98,6 +98,10 @@ for system in "${systems[@]}"; do
 done
 [ "${#rows[@]}" = 5 ] || measure delayed
 check_servers
+# A renewer whose cluster is gone would try to release its lock for an hour.
+exec 8>&-
+has_no_scripts() { [ -z "$(in_cluster lockd0 ls other/)" ]; }
+[ "$scripts" = 0 ] || eventually 60 has_no_scripts
 
 echo "Medians of $rounds interleaved rounds, beside $scripts other scripts." $(describe_setup)
 print_table medians

@@ -106,8 +106,8 @@ void print_members(const Global& global, const lock::Members& members) {
   for (const auto& member : members.members) {
     rows.push_back({std::to_string(member.id.value), member.address, member.role,
                     std::to_string(member.priority), std::to_string(member.match),
-                    std::to_string(render::lag_of(members, member)), silence_of(member), flags_of(member),
-                    member.version.empty() ? "-" : member.version,
+                    member.is_unheard ? "unknown" : std::to_string(render::lag_of(members, member)),
+                    silence_of(member), flags_of(member), member.version.empty() ? "-" : member.version,
                     member.newest ? std::to_string(member.newest.value) : "-"});
   }
   print(cli::table(

@@ -137,7 +137,6 @@ Measured measure(const Bench& bench, const std::vector<std::string>& endpoints,
   if (watch) samples.course.begin(begin, bench.measured);
   samples.measuring = true;
   run_for(io, bench.measured);
-  samples.measuring = false;
   measured.seconds = static_cast<double>((net::now() - begin).count()) / 1e9;
   measured.after = measure_resources(servers);
   if (watch) measured.leaders = watch->leaders();
@@ -174,7 +173,7 @@ std::vector<pid_t> pids_of(const Bench& bench) {
 
 std::map<std::string, Field> fields_of(const Bench& bench, const Measured& m) {
   const auto& s = m.samples;
-  const double n = static_cast<double>(std::max<std::uint64_t>(s.pair.count(), 1));
+  const double n = static_cast<double>(std::max<std::uint64_t>(s.finished_in_time, 1));
   const double servers = m.after.servers_cpu_s - m.before.servers_cpu_s,
                self = m.after.self_cpu_s - m.before.self_cpu_s;
   const double others = m.after.machine_cpu_s - m.before.machine_cpu_s - servers - self;
@@ -182,11 +181,11 @@ std::map<std::string, Field> fields_of(const Bench& bench, const Measured& m) {
       {"label", bench.label},
       {"mode", bench.workload},
       {"clients", std::uint64_t{bench.clients}},
-      {"n", s.pair.count()},
+      {"n", s.finished_in_time},
       {"failed", s.failed},
       {"unknown", s.unknown},
       {"timed_out", s.timed_out},
-      {"per_s", static_cast<double>(s.pair.count()) / m.seconds},
+      {"per_s", static_cast<double>(s.finished_in_time) / m.seconds},
       {"acq_p50_us", cli::percentile(s.acquire.kept(), 50)},
       {"acq_p99_us", cli::percentile(s.acquire.kept(), 99)},
       {"pair_p50_us", cli::percentile(s.pair.kept(), 50)},
@@ -217,7 +216,7 @@ std::string ms(double us) {
 
 std::string table_of(const Bench& bench, const Measured& m) {
   const auto& s = m.samples;
-  const auto per_s = static_cast<std::uint64_t>(static_cast<double>(s.pair.count()) / m.seconds);
+  const auto per_s = static_cast<std::uint64_t>(static_cast<double>(s.finished_in_time) / m.seconds);
   return cli::table({"WORKLOAD", "CLIENTS", "PER S", "P50 MS", "P90 MS", "P99 MS", "MAX MS", "FAILED"},
                     {{bench.workload, std::to_string(bench.clients), std::to_string(per_s),
                       ms(cli::percentile(s.pair.kept(), 50)), ms(cli::percentile(s.pair.kept(), 90)),
@@ -246,7 +245,7 @@ std::string report_of(const Bench& bench, const std::vector<std::string>& endpoi
   const auto& s = m.samples;
   const std::vector<Measurement> figures = {
       {std::to_string(bench.clients), "clients"},
-      {std::to_string(static_cast<std::uint64_t>(static_cast<double>(s.pair.count()) / m.seconds)),
+      {std::to_string(static_cast<std::uint64_t>(static_cast<double>(s.finished_in_time) / m.seconds)),
        "operations per second"},
       {ms(cli::percentile(s.pair.kept(), 50)), "median latency (ms)"},
       {ms(cli::percentile(s.pair.kept(), 99)), "p99 latency (ms)"},

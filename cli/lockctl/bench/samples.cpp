@@ -47,6 +47,7 @@ std::vector<Course::Stall> Course::stalls() const {
 }
 
 void Samples::add(base::Instant now, base::Duration whole, base::Duration first) {
+  if (!stopping) ++finished_in_time;
   pair.add(whole);
   acquire.add(first);
   course.add(now, whole);

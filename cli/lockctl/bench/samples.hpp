@@ -55,10 +55,11 @@ class Course {
 };
 
 struct Samples {
-  bool measuring = false;
+  bool measuring = false;  // It stays set, because the slowest rounds may be those that outlast the run.
   bool stopping = false;
   bool reached = false;  // the servers have answered something
   Latencies acquire, pair, handoff;
+  std::uint64_t finished_in_time = 0;  // the rounds of `pair` that have ended before `stopping`
   std::uint64_t failed = 0;
   std::string failure;  // of the last that failed
   std::uint64_t unanswered = 0;  // These do not stop a mixed client, and count as failed at the end.

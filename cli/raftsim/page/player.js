@@ -379,14 +379,17 @@ function pinLabels(view) {
     const end = next?.matches("text.on") ? Number(next.getAttribute("x")) :
       Number(bar?.getAttribute("x")) + Number(bar?.getAttribute("width"));
     const {x, width} = text.getBBox();
-    return {text, x: x - 4, free: end - x - width - 4};
+    return {text, x: x - 4, free: end - x - width - 4, isRepeated: next?.matches("text.on")};
   });
   const namesWidth = names?.getBBox().width ?? 0;
   const pin = () => {
     const left = view.scrollLeft / (svg.getScreenCTM()?.a ?? 1);
     names?.setAttribute("transform", `translate(${left})`);
-    for (const {text, x, free} of labels)
-      text.setAttribute("transform", `translate(${Math.max(0, Math.min(left + namesWidth - x, free))})`);
+    for (const {text, x, free, isRepeated} of labels) {
+      const shift = left + namesWidth - x;
+      text.setAttribute("transform", `translate(${Math.max(0, Math.min(shift, free))})`);
+      text.style.visibility = isRepeated && shift > Math.max(0, free - 12) ? "hidden" : "";
+    }
   };
   view.addEventListener("scroll", pin);
   return pin;

@@ -16,7 +16,7 @@ function openBreakDialog({name = "", token, who, kind = "", others = "[]"}) {
   openDialog("#break-dialog", `Break the hold on ${name}?`, {name, token});
   show(element("#break-holder"), [`${who} holds this lock with token ${token}.`,
     otherNamesText(JSON.parse(others), "ends its hold on"), hiddenNamesText()]);
-  show(element("#break-effect"), kHoldKinds[kind].afterBreak);
+  show(element("#break-effect"), kHoldKinds[kind].afterBreak + kLockDelayNote);
 }
 
 /** @param {DOMStringMap} block */

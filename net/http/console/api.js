@@ -117,10 +117,14 @@ function watchReply(reply, onOverdue) {
  * @param {() => Promise<void>} task @param {AbortSignal} [signal]
  */
 async function poll(task, signal, delayMaxMs = 15000) {
+  let previousMs = 0;
   while (!signal?.aborted) {
     const begin = performance.now();
     await task();
-    const delay = Math.max(kPollMs, Math.min(8 * (performance.now() - begin), delayMaxMs));
+    // One slow run may have met an outage.
+    const tookMs = performance.now() - begin;
+    const delay = Math.max(kPollMs, Math.min(8 * Math.min(tookMs, previousMs), delayMaxMs));
+    previousMs = tookMs;
     await new Promise((done) => setTimeout(done, delay));
     while (document.hidden) {
       await new Promise((done) => document.addEventListener("visibilitychange", done, {once: true}));

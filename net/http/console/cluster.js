@@ -9,6 +9,7 @@ const cluster = {
   /** @type {Group[]} */ groups: [],
   /** @type {Caller | null} */ caller: null,
   /** @type {number | null} */ lostSince: null,
+  hasLackedLeader: false,
   clockOffset: 0,
 };
 
@@ -34,6 +35,7 @@ async function readHealth() {
     cluster.lostSince ??= sent;
     showHeader();
   });
+  const wasUnavailable = cluster.lostSince !== null || cluster.hasLackedLeader;
   cluster.lostSince = health.status === "fulfilled" ? null : cluster.lostSince ?? sent;
   if (health.status === "fulfilled") cluster.health = health.value;
   if (about.status === "fulfilled") {
@@ -41,6 +43,8 @@ async function readHealth() {
     cluster.consoles = about.value.consoles ?? [];
     cluster.clockOffset = about.value.time_ms - Date.now();
   }
+  cluster.hasLackedLeader = !cluster.health?.leader;
+  if (wasUnavailable && cluster.lostSince === null && !cluster.hasLackedLeader) openPage();
   showHeader();
 }
 

@@ -8,8 +8,10 @@ const freshness = {
 
 /** @param {Partial<typeof freshness>} [change] */
 function showFreshness(change) {
-  const {readAt, isOverdue} = Object.assign(freshness, change);
-  const isOld = readAt !== null && (isOverdue || cluster.lostSince !== null);
+  const {readAt} = Object.assign(freshness, change);
+  // Only a new read removes the mark.
+  freshness.isOverdue ||= cluster.lostSince !== null;
+  const isOld = readAt !== null && freshness.isOverdue;
   element("main").classList.toggle("old", isOld);
   show(element("#freshness"), isOld &&
     notice("warn", h("b", {}, "Not up to date. "), `This page shows the state of ${timeOfDay(readAt)}.`));

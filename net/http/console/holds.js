@@ -2,15 +2,20 @@
 // The kinds of holds, and the buttons that end a hold.
 
 const kUntilHolderStops = "The lock passes on once the holder has stopped, or when its lease expires.";
+const kLockDelayNote = " If the holder has set a lock delay, that follows too, unless you free the lock now.";
 
 /** @type {Record<string, {renewal: string, afterBreak: string}>} */
 const kHoldKinds = {
   session: {renewal: "renewed while its client keeps its session alive",
-    afterBreak: "Its client learns of the break at its next renewal, and lockctl then stops its command. " +
-      kUntilHolderStops},
+    afterBreak: "Its client learns of the break at its next renewal. lockctl then stops its command. " +
+      kUntilHolderStops + " A command with --on-lost warn, or another program, may continue without the lock."},
   script: {renewal: "renewed while its script runs",
     afterBreak: "At its next renewal, lockctl stops the script (with --on-lost warn, it only warns). " +
       kUntilHolderStops},
+  nested: {renewal: "each of its entries may renew it",
+    afterBreak: "This hold has several entries, such as a `run` after an `acquire` of the same owner. lockctl " +
+      "stops each command and --while-pid script among them. The lock stays blocked until every entry is " +
+      "released or has expired, and an entry without a lease never expires."},
   lease: {renewal: "renewed only on its holder's request",
     afterBreak: "lockctl watches no script for this hold, so the break stops no work. The lock stays " +
       "blocked until the holder releases it or its lease expires."},
@@ -26,7 +31,8 @@ const kHoldKinds = {
  * Returns a key of kHoldKinds.
  * @param {string} name @param {Holder} holder
  */
-async function kindOfHold(name, {token, detached, left_ms, kept_for}) {
+async function kindOfHold(name, {token, detached, entries, left_ms, kept_for}) {
+  if (entries > 1) return "nested";
   if (left_ms === null) return "endless";
   if (!detached) return "session";
   if (kept_for) return "script";

@@ -151,8 +151,8 @@ function failureCard(job) {
     facts({"Result": runBadge(run), "Period": dateAndTime(run.period_begins_ms), "Machine": run.who,
       "Warning": run.warning}),
     run.stderr && h("pre", {tabindex: 0, "aria-label": "Standard error"}, plainText(run.stderr)),
-    run.state === "failed" && !job.runs.some((one) => one.stderr) &&
-      h("div.advice", {}, "No error output was kept. To see the cause of a failure here, run the job with ",
+    run.state === "failed" && !run.reason && !job.runs.some((one) => one.stderr) &&
+      h("div.advice", {}, "The run has written no error output, or it was not kept. To keep it, run the job with ",
         h("code.flag", {}, "--keep-stderr"), "."));
 }
 

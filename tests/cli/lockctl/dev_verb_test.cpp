@@ -56,6 +56,17 @@ TEST_F(DevVerb, BenchLeavesNeitherAnEarlierReportNorAnEmptyOne) {
   EXPECT_THAT(killed.out, HasSubstr("it has ended early"));
 }
 
+// The pause is longer than the run.
+TEST_F(DevVerb, BenchReportsAnOutageThatOutlastsIt) {
+  const auto end = shell(R"(lockctl -q dev up --dir . --servers 1 >/dev/null
+    lockctl bench --workload status --clients 1 --warmup 0s --secs 3s >table &
+    until lockctl ls | grep -q bench/ || ! kill -0 $!; do :; done
+    lockctl -q dev pause 1; sleep 3; lockctl -q dev resume 1; wait
+    awk 'NR == 2 { exit !($7 > 2500 || $8 > 0) }' table || cat table)");
+  EXPECT_EQ(end.out, "");
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
 TEST_F(DevVerb, BenchWritesItsReportIntoANamedPipe) {
   ASSERT_EQ(shell("lockctl dev up --dir . --servers 1; mkfifo pipe").code, 0);
   world::Running reader({"cat", "pipe"}, {}, directory_.string());

@@ -73,12 +73,17 @@ TEST_F(Console, SaysWhatRenewsEachKindOfHoldAndWhatABreakDoesToIt) {
                               {}, "/bin/sh");
   run(lockctl("acquire -t 10m lease"));
   run(lockctl("acquire endless"));
+  run(lockctl("acquire --owner ci -t 10m nested"));
+  lockd_test::Program step(
+      {"-c", "exec " + lockctl("run --owner ci nested -- sh -c 'echo held; exec sleep 600'")}, {}, "/bin/sh");
+  ASSERT_TRUE(step.says("held"));
   ASSERT_TRUE(script.says("held") && command.says("held"));
   auto& browser = open("");
   for (const auto& [name, renewal, effect] :
        {std::tuple("script", "while its script runs", "lockctl stops the script"),
         std::tuple("session", "keeps its session alive", "stops its command. The lock passes on"),
         std::tuple("lease", "only on its holder's request", "the break stops no work"),
+        std::tuple("nested", "each of its entries", "stops each command"),
         std::tuple("endless", "never", "stays blocked until the holder releases it")}) {
     browser.visit(std::string("#/locks/") + name);
     EXPECT_TRUE(browser.shows("[data-key=Holders]", renewal));
@@ -89,6 +94,7 @@ TEST_F(Console, SaysWhatRenewsEachKindOfHoldAndWhatABreakDoesToIt) {
   // The renewer must not outlive the cluster.
   script.signal(SIGTERM);
   command.signal(SIGTERM);
+  step.signal(SIGTERM);
   for (const std::string name : {"script", "session"}) send("POST", "/v1/locks/" + name, {{"wait", "15s"}});
 }
 

@@ -73,6 +73,10 @@ TEST_F(Console, MarksItsRowsAsOldWhileItsServerIsFrozen) {
   EXPECT_LT(browser.evaluate("serverTime() - cluster.lostSince"), 10'000);
   EXPECT_TRUE(browser.shows("#freshness", "Not up to date"));
   EXPECT_EQ(each(".old td .name"), json({"garden"}));
+  // Health alone does not make the rows current.
+  EXPECT_EQ(browser.evaluate("{ const since = cluster.lostSince; cluster.lostSince = null; showHeader();"
+                             "cluster.lostSince = since; document.querySelector('.old') !== null }"),
+            true);
   servers_->program().signal(SIGCONT);
   EXPECT_TRUE(browser.becomes_true("!document.querySelector('.old, #freshness .notice')"));
 }

@@ -10,7 +10,6 @@ namespace holder {
 namespace {
 
 constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
-constexpr Duration kFirstPauseMax = std::chrono::seconds(1);
 // The reason only improves the message, so the script is not kept waiting for it.
 constexpr Duration kExplanationTimeout = std::chrono::milliseconds(250);
 
@@ -54,14 +53,10 @@ Lease LeaseRenewer::lease() {
           work_reporter(driver_, config_.grant.name, config_.grant.granted.token, config_.grant.ttl.value())};
 }
 
-// Short work needs no renewal. The first one still comes early, because it has to connect: when a tenth of
-// the lease is used up.
 void LeaseRenewer::start(Done done) {
   done_ = std::move(done);
   supervisor_.adopt([this](const CommandEnd& end) { on_script_end(end); });
-  const auto pause = config_.grant.deadline - Duration(config_.grant.ttl.value()) / 10 * 9 - loop_.now();
-  if (pause <= Duration(0) || is_ending_) return renew();
-  timer_->start(std::min(pause, kFirstPauseMax), [this] { renew(); });
+  renew();
 }
 
 void LeaseRenewer::set_kept_for(std::string processes) {

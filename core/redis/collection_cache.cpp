@@ -1,5 +1,7 @@
 #include "core/redis/collection_cache.hpp"
 
+#include <utility>
+
 namespace redis {
 
 std::size_t CollectionCache::Entry::memory() const {
@@ -15,15 +17,20 @@ std::shared_ptr<const Value> CollectionCache::find(const lock::KeyView& view) {
 
 std::shared_ptr<const Value> CollectionCache::decode(const lock::KeyView& view) {
   if (auto known = find(view)) return known;
-  forget(view.key);
-  Entry entry{view.key, view.revision, std::make_shared<Value>(redis::decode(view.value.view()))};
-  if (view.value.size() < limits_.stored_bytes_min || base::holds_alternative<std::string>(*entry.value) ||
-      entry.memory() > limits_.memory_max)
-    return entry.value;
+  std::shared_ptr<const Value> value = std::make_shared<Value>(redis::decode(view.value.view()));
+  remember(view.key, view.revision, value);
+  return value;
+}
+
+void CollectionCache::remember(const std::string& key, lock::Revision revision,
+                               std::shared_ptr<const Value> value) {
+  forget(key);
+  if (base::holds_alternative<std::string>(*value) || encoded_size(*value) < limits_.stored_bytes_min) return;
+  Entry entry{key, revision, std::move(value)};
+  if (entry.memory() > limits_.memory_max) return;
   memory_ += entry.memory();
   while (memory_ > limits_.memory_max) forget(entries_.front().key);
-  by_key_.emplace(view.key, entries_.insert(entries_.end(), entry));
-  return entry.value;
+  by_key_.emplace(key, entries_.insert(entries_.end(), std::move(entry)));
 }
 
 void CollectionCache::forget(const std::string& key) {

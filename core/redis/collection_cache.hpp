@@ -1,4 +1,4 @@
-// The large collections that a server's clients have read last, already decoded. A command that needs one of
+// The large collections that a server's clients have used last, already decoded. A command that needs one of
 // them reads only the key's revision, so that its cost does not depend on the size of the collection.
 #pragma once
 
@@ -28,8 +28,10 @@ class CollectionCache {
   bool contains(const std::string& key) const { return by_key_.contains(key); }
   // Returns the value of this revision of the key, or null. The view needs no value.
   std::shared_ptr<const Value> find(const lock::KeyView& view);
-  // Returns the view's value, and keeps it if it is a large collection.
+  // Returns the view's value, and remembers it.
   std::shared_ptr<const Value> decode(const lock::KeyView& view);
+  // Keeps the value if it is a large collection, and forgets any other revision of the key.
+  void remember(const std::string& key, lock::Revision revision, std::shared_ptr<const Value> value);
   void forget(const std::string& key);
 
  private:

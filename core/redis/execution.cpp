@@ -266,7 +266,8 @@ void Execution::committed(const client::Finished& finished, Reply result) {
     return end(failure_of(only_reads ? client::TimedOut{} : finished.outcome));
   }
   const auto known = buffer_.known_after(*committed);
-  for (const auto& written : known) shared_.collections.forget(written.key);
+  for (const auto& written : known)
+    shared_.collections.remember(written.key, written.revision, written.value);
   fill_in_tokens(result, known);
   for (const auto& one : known) cache_.remember(one);
   end(std::move(result));

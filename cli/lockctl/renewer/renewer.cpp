@@ -113,8 +113,7 @@ bool start_lease_renewer(const RenewedHold& hold, ScriptWork& script) {
   const bool is_started = start_renewer_process(
       {.watchdog = {hold.title, inherited.plan, hold.kills, hold.grant.deadline},
        .kept = kept,
-       .run = [&](RenewerWatchdog& watchdog) { renew_while_watched(hold, script, inherited, watchdog); },
-       .is_caller_exiting = true},
+       .run = [&](RenewerWatchdog& watchdog) { renew_while_watched(hold, script, inherited, watchdog); }},
       script, inherited.errors);
   const int error = errno;
   std::ranges::for_each(kept, ::close);

@@ -46,8 +46,8 @@ bool start_renewer_process(const RenewerProcess& process, Work& work, const Scri
   const pid_t child = fork_renewer(std::move(kept));
   if (child < 0) return false;
   if (child == 0) {
-    // The second fork orphans the renewer, so that no process has to wait for it. So does the caller's exit.
-    if (!process.is_caller_exiting && ::fork() != 0) ::_exit(0);
+    // The second fork orphans the renewer, so that no process has to wait for it.
+    if (::fork() != 0) ::_exit(0);
     auto watchdog = RenewerWatchdog::start(process.watchdog, work, errors);
     if (process.watchdog.kills) guard::raise_priority();
     cli::write_all(ready[1], std::string(1, static_cast<char>(watchdog ? 0 : errno)));
@@ -57,7 +57,7 @@ bool start_renewer_process(const RenewerProcess& process, Work& work, const Scri
     watchdog->end();
     ::_exit(0);
   }
-  if (!process.is_caller_exiting) ::waitpid(child, nullptr, 0);
+  ::waitpid(child, nullptr, 0);
   ::close(ready[1]);
   char error = EAGAIN;
   while (::read(ready[0], &error, 1) < 0 && errno == EINTR) continue;

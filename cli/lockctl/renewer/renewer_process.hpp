@@ -13,7 +13,6 @@ struct RenewerProcess {
   std::vector<int> kept;  // the descriptors that stay open, besides those of the work and its standard error
   // Renews the lease. Both processes exit when it returns.
   std::function<void(RenewerWatchdog&)> run;
-  bool is_caller_exiting = false;  // The calling process exits next, and waits for no child.
 };
 
 // Returns once the work is protected, and both processes have closed all other descriptors. Returns false and

@@ -158,13 +158,14 @@ int report_release(const Global& global, const Release& release, ClusterClient& 
   return code;
 }
 
-int execute(const Global& global, Release release) {
+// Creates the client if there is none, and leaves it for the next release unless a process has to be forked.
+int release_through(const Global& global, Release release, std::optional<ClusterClient>& cluster) {
   if (is_logging_calls()) log_release(global.full_name(release.name), calling_shells());
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   // A session that runs under none cannot end the entry of an enclosing `run`.
-  std::optional<ClusterClient> cluster(std::in_place, endpoints.value(), kSessionTtl, "release",
-                                       SessionOptions{.is_nested = false});
+  if (!cluster)
+    cluster.emplace(endpoints.value(), kSessionTtl, "release", SessionOptions{.is_nested = false});
   LocalShell shell(cluster->for_shell(global.timeout));
   if (!release.now) shell.skip_pending_releases();
   const auto begun = net::now();
@@ -197,6 +198,11 @@ int execute(const Global& global, Release release) {
   return report_released(global, release, result);
 }
 
+int execute(const Global& global, const Release& release) {
+  std::optional<ClusterClient> cluster;
+  return release_through(global, release, cluster);
+}
+
 // No argument has this value. An empty NAME, as from an unset variable, must not release everything.
 constexpr std::string_view kNoName{"\0", 1};
 
@@ -216,8 +222,9 @@ struct ReleaseFlags : HoldFlags {
       if (owner.empty() || !token.empty()) throw UsageError("without NAME, give only --owner ID");
       check_owner(owner);
       return [global, owner = owner, now = now, is_canceled = is_canceled] {
+        std::optional<ClusterClient> cluster;
         return release_all(global, owner, [&](const Hold& hold) {
-          return execute(global, Release{hold, now, is_canceled, /*tells_name=*/true});
+          return release_through(global, Release{hold, now, is_canceled, /*tells_name=*/true}, cluster);
         });
       };
     }

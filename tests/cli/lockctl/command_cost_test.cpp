@@ -37,7 +37,8 @@ class CommandCost : public ScriptFixture {
     trace_of("$L run $M -- true");
     auto least = std::numeric_limits<std::size_t>::max();
     for (int run = 0; run < 5; ++run) {
-      const auto trace = trace_of(script);
+      auto trace = trace_of(script);
+      std::erase(trace, 'c');
       std::size_t trips = 0;
       for (auto at = trace.find("><"); at != std::string::npos; at = trace.find("><", at + 1)) ++trips;
       least = std::min(least, trips);
@@ -66,14 +67,10 @@ TEST_F(CommandCost, ReleaseOfAnOwnerAlsoWaitsForAListing) {
   EXPECT_EQ(round_trips_of("$L acquire $M --owner $M; traced release --owner $M"), 4U);
 }
 
-// The renewer inherits the trace.
-TEST_F(CommandCost, AShortHoldIsNotRenewed) {
-  EXPECT_EQ(round_trips_of("traced acquire $M --while-pid $$; $L release $M; :"), 3U);
-}
-
-// The renewer releases the lock, after its own hello.
-TEST_F(CommandCost, FlockWaitsForTheGrantItsConfirmationAndTheRelease) {
-  EXPECT_EQ(round_trips_of("traced flock $F true"), 5U);
+TEST_F(CommandCost, ReleaseOfAnOwnerDoesNotConnectForEachLock) {
+  const auto trace =
+      trace_of("for n in $(seq 12); do $L acquire $M/$n --owner $M; done; traced release --owner $M");
+  EXPECT_LT(std::ranges::count(trace, 'c'), 12) << trace;
 }
 
 TEST_F(CommandCost, AReadTravelsWithTheHello) {

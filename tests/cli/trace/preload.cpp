@@ -1,6 +1,6 @@
 // A library for LD_PRELOAD that appends one character per event to $TRACE_FILE: > for frames that are sent, <
-// for frames that arrive, and u if the list of all Unix sockets is opened. If $DENY_NETLINK is set, netlink
-// sockets cannot be created, as in some sandboxes.
+// for frames that arrive, c for a new TCP socket, and u if the list of all Unix sockets is opened. If
+// $DENY_NETLINK is set, netlink sockets cannot be created, as in some sandboxes.
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -43,6 +43,7 @@ extern "C" ssize_t recv(int fd, void* bytes, size_t size, int flags) {
 
 extern "C" int socket(int domain, int type, int protocol) noexcept {
   if (domain == AF_NETLINK && std::getenv("DENY_NETLINK") != nullptr) return errno = EAFNOSUPPORT, -1;
+  if (domain == AF_INET && (type & SOCK_STREAM) != 0) trace('c');
   return static_cast<int>(::syscall(SYS_socket, domain, type, protocol));
 }
 

@@ -13,7 +13,6 @@ struct WhilePidRenewer : testing::Test {
     renewer.start([] {});
   }
   void end_hold(const std::string& what) {
-    loop.pass(300ms);
     driver.reply<lock::Renew>(lock::NotHeld{});
     lock::AuditTrail trail;
     trail.entries.emplace_back().what = what;
@@ -28,19 +27,6 @@ struct WhilePidRenewer : testing::Test {
   LeaseRenewer renewer{driver, loop, script, {grant, plan_for(grant, loop.now()), true, store_in(notice)}};
 };
 
-TEST_F(WhilePidRenewer, FirstRenewsAfterATenthOfTheLease) {
-  loop.pass(299ms);
-  EXPECT_EQ(driver.find<lock::Renew>(), nullptr);
-  loop.pass(1ms);
-  EXPECT_NE(driver.find<lock::Renew>(), nullptr);
-}
-
-TEST_F(WhilePidRenewer, NeverRenewsIfItIsDismissedBeforeThat) {
-  ASSERT_TRUE(renewer.dismiss());
-  loop.pass(5s);
-  EXPECT_EQ(driver.find<lock::Renew>(), nullptr);
-}
-
 TEST_F(WhilePidRenewer, ReportsABreak) {
   end_hold("broken");
   EXPECT_EQ(notice.value().kind, Notice::Kind::taken);
@@ -53,7 +39,6 @@ TEST_F(WhilePidRenewer, TakesAReleaseFromElsewhereForALoss) {
 }
 
 TEST_F(WhilePidRenewer, ReportsNothingAfterItsDismissal) {
-  loop.pass(300ms);
   ASSERT_TRUE(renewer.dismiss());
   driver.reply<lock::Renew>(lock::NotHeld{});
   loop.pass(5s);

@@ -108,6 +108,15 @@ TEST_F(RedisSession, ReadsOnlyTheRevisionOfALargeCollectionUntilItChanges) {
   EXPECT_THAT(received(), ElementsAre("$1 a ", "$1 a ", "$1 b ", "$-1 "));
 }
 
+TEST_F(RedisSession, ReadsOnlyTheRevisionOfALargeCollectionThatItHasWritten) {
+  send({"HSET", "h", "f", "b"});
+  own->reply<lock::GetKeys>(large_hash(3, "a"));
+  own->reply<lock::Transaction>(lock::Committed{lock::Revision(4)});
+  send({"HGET", "h", "f"});
+  EXPECT_TRUE(own->reply<lock::GetKeys>(large_hash(4, "", false)).without_values);
+  EXPECT_THAT(received(), ElementsAre(":0 ", "$1 b "));
+}
+
 TEST_F(RedisSession, KeepsARefusedChangeAndARefusedReadAwayFromADecodedCollection) {
   send({"HSET", "h", "f", "b"});
   own->reply<lock::GetKeys>(large_hash(3, "a"));

@@ -14,8 +14,8 @@ const kHoldKinds = {
       kUntilHolderStops},
   nested: {renewal: "each of its entries may renew it",
     afterBreak: "This hold has several entries, such as a `run` after an `acquire` of the same owner. lockctl " +
-      "stops each command and --while-pid script among them. The lock stays blocked until every entry is " +
-      "released or has expired, and an entry without a lease never expires."},
+      "stops each command and --while-pid script among them (with --on-lost warn, it only warns). The lock " +
+      "stays blocked until every entry is released or has expired, and an entry without a lease never expires."},
   lease: {renewal: "renewed only on its holder's request",
     afterBreak: "lockctl watches no script for this hold, so the break stops no work. The lock stays " +
       "blocked until the holder releases it or its lease expires."},

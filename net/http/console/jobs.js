@@ -152,7 +152,7 @@ function failureCard(job) {
       "Warning": run.warning}),
     run.stderr && h("pre", {tabindex: 0, "aria-label": "Standard error"}, plainText(run.stderr)),
     run.state === "failed" && !run.reason && !job.runs.some((one) => one.stderr) &&
-      h("div.advice", {}, "The run has written no error output, or it was not kept. To keep it, run the job with ",
+      h("div.advice", {}, "No error output is stored. Either the run wrote none, or the job does not use ",
         h("code.flag", {}, "--keep-stderr"), "."));
 }
 

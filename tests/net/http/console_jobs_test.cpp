@@ -21,7 +21,7 @@ TEST_F(Console, ShowsTheRerunCommandOfLockctlAndHowToKeepTheCauseOfAFailure) {
   EXPECT_THAT(arguments_of(run(lockctl("jobs kept | sed -n 's/^command *//p'"))), testing::EndsWith(shown));
   EXPECT_EQ(each(".flag"), json::array());
   browser.visit("#/jobs/plain");
-  EXPECT_TRUE(browser.shows("[data-key='Last failure']", "run the job with --keep-stderr"));
+  EXPECT_TRUE(browser.shows("[data-key='Last failure']", "the job does not use --keep-stderr"));
 }
 
 TEST_F(Console, ShowsOutputWithoutItsColorCodes) {

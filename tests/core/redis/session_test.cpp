@@ -111,7 +111,7 @@ TEST_F(RedisSession, ReadsOnlyTheRevisionOfALargeCollectionUntilItChanges) {
 TEST_F(RedisSession, ReadsOnlyTheRevisionOfALargeCollectionThatItHasWritten) {
   send({"HSET", "h", "f", "b"});
   own->reply<lock::GetKeys>(large_hash(3, "a"));
-  own->reply<lock::Transaction>(lock::Committed{lock::Revision(4)});
+  own->reply<lock::Transaction>(lock::Committed{lock::Revision(4), 0, {}});
   send({"HGET", "h", "f"});
   EXPECT_TRUE(own->reply<lock::GetKeys>(large_hash(4, "", false)).without_values);
   EXPECT_THAT(received(), ElementsAre(":0 ", "$1 b "));

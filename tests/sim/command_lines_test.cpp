@@ -146,8 +146,7 @@ TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
           line, R"({"at": "5s", "select": "holder:a", "for": "70s", )" + std::string(fault) + "}, ");
       EXPECT_EQ(result.violation ? result.violation->check : verdict_of(result),
                 kills == 0 || is_paused ? "overlap" : "pass");
-      // After a pause beyond the lease, no time is left for SIGTERM.
-      EXPECT_EQ(json(exits_of(result)), json({{"0", 1}, {is_paused && kills > 0 ? "137" : code, 1}}));
+      EXPECT_EQ(json(exits_of(result)), json({{"0", 1}, {code, 1}}));
       EXPECT_EQ(result.figures.at("commands_killed"), kills);
     }
   }

@@ -133,7 +133,7 @@ TEST(PausedMachine, StopsItsCommandToo) {
     EXPECT_EQ(exits(after("lockctl run -t 9s a -- sleep 4", "12s"), "122"), 1u) << fault;
     EXPECT_EQ(exits(after("lockctl run -t 9s a -- sleep 4", "1s"), "0"), 1u) << fault;
     EXPECT_EQ(exits(after("lockctl flock --ttl 9s /a sleep 4", "12s"), "122"), 1u) << fault;
-    EXPECT_EQ(exits(after("lockctl acquire -t 9s --while-pid $$ a; sleep 4", "12s"), "137"), 1u) << fault;
+    EXPECT_EQ(exits(after("lockctl acquire -t 9s --while-pid $$ a; sleep 4", "12s"), "143"), 1u) << fault;
   }
 }
 

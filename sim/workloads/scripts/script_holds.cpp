@@ -144,7 +144,8 @@ void ScriptHolds::on_released(lock::Token token) {
 std::optional<ScriptShell::Stop> ScriptHolds::stop() const {
   const auto hold = std::ranges::find_if(holds_, &Hold::has_stopped_script);
   if (hold == holds_.end()) return std::nullopt;
-  return ScriptShell::Stop{(*hold)->processes->code(), (*hold)->processes->ended_at()};
+  // The watchdog sends SIGTERM first even if SIGKILL is overdue, and a shell without a trap dies of that.
+  return ScriptShell::Stop{CommandScript().term_code, (*hold)->processes->ended_at()};
 }
 
 std::function<std::optional<Time>()> ScriptHolds::stop_time_of_latest() const {

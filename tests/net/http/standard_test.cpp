@@ -110,7 +110,7 @@ TEST(WebPages, OfOtherSitesAreRefusedButOtherClientsUseAnyHost) {
                              net::http::parse_public_url("HTTPS://Ops.example:443/a/").value()};
   const auto allows = [&](Headers headers, const std::string& host, bool is_tls = false) {
     net::http::Request sent;
-    sent.headers = std::move(headers);
+    sent.headers.merge(headers);
     sent.headers["host"] = host;
     return net::http::check_origin(sent, is_tls, site).ok();
   };

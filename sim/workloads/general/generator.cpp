@@ -428,7 +428,7 @@ void Generator::fill(lock::List& request) {
   static constexpr lock::NameKind kKinds[] = {locks, jobs, members, members};
   if (percent(40)) only = pick_from(kKinds, random_);
   if (only == members && percent(50)) pool = draw_pool();
-  if (percent(Feature::owners, 20)) owner = draw_owner();
+  if (only == locks && accepts_part && variant_.has(Feature::owners)) owner = "owner";
 }
 
 void Generator::fill(lock::CheckHold& request) {

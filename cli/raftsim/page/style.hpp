@@ -32,7 +32,8 @@ svg .now { stroke: var(--mark); stroke-width: 2; stroke-dasharray: 5 3; pointer-
 .on { pointer-events: none; }
 rect.fails { fill: var(--wrong); }
 .named { fill: var(--wrong); } .said { font-size: 10px; fill: var(--vote); pointer-events: none; }
-.said, .mark, .beside { paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round; }
+.said, .mark, .beside { paint-order: stroke; stroke: var(--paper); stroke-width: 4px;
+  stroke-linejoin: round; }
 .before { text-anchor: end; } rect.paper { fill: var(--paper); }
 .verdict { fill: var(--wrong); font-weight: 600; text-anchor: middle; }
 rect.focus { fill: var(--wrong); opacity: .1; pointer-events: none; }
@@ -41,7 +42,8 @@ rect.asked { fill: var(--tint); stroke: var(--idle); } rect.open { stroke-dashar
 rect.failed { fill: none; stroke: var(--line); }
 text.failed { fill: var(--soft); text-decoration: line-through; }
 rect.point { fill: var(--mark); } svg polyline.order { opacity: .6; pointer-events: none; }
-rect.conflict { fill: var(--wrong); stroke: none; } text.conflict { fill: var(--on-strong); font-weight: 600; }
+rect.conflict { fill: var(--wrong); stroke: none; } text.conflict { fill: var(--on-strong);
+  font-weight: 600; }
 rect.believes, rect.granted, rect.follower { fill: hsl(var(--hue) 55% var(--weak)); }
 text.believes, text.granted, text.follower { fill: var(--on-weak); }
 rect.granted { stroke: hsl(var(--hue) 55% var(--strong)); }

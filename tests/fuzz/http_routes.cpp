@@ -95,7 +95,7 @@ Inputs route_samples() {
       "\fPUT /v1/pauses/a?for=1h&reason=b\fPOST /v1/once/a?every=1m&catch_up=true\fDELETE /v1/pauses/a"
       "\fDELETE /v1/jobs/a\fGET /v1/locks?only=jobs",
       "GET /v1/cluster\fGET /v1/caller\fGET /v1/groups\fGET /v1/metrics",
-      "POST /v1/locks/a\fGET /v1/audit?name=a\fGET /v1/search?only=locks",
+      "POST /v1/locks/a\fGET /v1/holds/a?token=1\fGET /v1/audit?name=a\fGET /v1/search?only=locks",
       "PATCH /v1/pools/p\n\n"
       R"({"action":"add","members":["a","b"],"labels":["k=v","l"],"note":"n"})"
       "\fPOST /v1/pools/p\n\n"

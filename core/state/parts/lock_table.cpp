@@ -310,13 +310,15 @@ void LockTable::remove_block_entries(Token token, const std::function<bool(const
   for (const HoldEntry& entry : block.entries) {
     if (matches(entry)) count_owned(entry, block, -1);
   }
-  erase_if(block.entries, matches);
+  erase_if(block.entries, std::cref(matches));
 }
 
 void LockTable::count_owned(const HoldEntry& entry, const std::string& name, std::int64_t change) {
   if (entry.terms.owner.size() == 0) return;
   auto at = owned_names_.try_emplace({std::string(entry.terms.owner.view()), name}, 0).first;
-  if ((owned_names_.edit(at) += change) == 0) owned_names_.erase(at);
+  auto& count = owned_names_.edit(at);
+  count += change;
+  if (count == 0) owned_names_.erase(at);
 }
 
 void LockTable::count_owned(const HoldEntry& entry, const Hold& hold, std::int64_t change) {

@@ -20,7 +20,7 @@ class HistoryRecorder final : private client::Recorder {
 
   // What is told after its session's end was asked by that session.
   void set_asker(client::Asker asker);
-  // Reports that the last session has ended, so that no later request gives back its grants.
+  // Reports that the last session has ended, so that no later request releases its grants.
   void forget_grants() { bound_.clear(); }
   struct Call {
     base::Instant begun;

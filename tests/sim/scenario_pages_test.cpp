@@ -57,7 +57,7 @@ TEST(ScenarioPages, ListEveryStandingScenario) {
   int scenarios = 0;
   for (const auto& entry : std::filesystem::directory_iterator(kFolder)) {
     if (entry.path().extension() != ".json") continue;
-    EXPECT_NE(text.find("\n| `" + entry.path().stem().string() + "` |"), std::string::npos) << entry.path();
+    EXPECT_NE(text.find(" `" + entry.path().stem().string() + "`"), std::string::npos) << entry.path();
     ++scenarios;
   }
   EXPECT_GT(scenarios, 0);

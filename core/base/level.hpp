@@ -23,7 +23,7 @@ inline constexpr Level kLevelFourth{4};
 inline constexpr Level kLevelFifth{5};
 // Version 0.7.0 (ec27239) has this level.
 inline constexpr Level kLevelSixth{6};
-// This level is not released yet, so it may still change.
+// Version 0.8.0 has this level.
 inline constexpr Level kLevelSeventh{7};
 inline constexpr Level kLevelNewest = kLevelSeventh;
 

@@ -140,7 +140,8 @@ INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
                                          Release{"c1d0e16", base::Level(3), 3, 19, 15},
                                          Release{"6609a03", base::Level(4), 3, 20, 16},
                                          Release{"a92921a", base::Level(5), 3, 20, 16},
-                                         Release{"ec27239", base::Level(6), 3, 20, 16}),
+                                         Release{"ec27239", base::Level(6), 3, 20, 16},
+                                         Release{"0_8_0", base::Level(7), 3, 21, 16}),
                          [](const auto& release) { return std::string(release.param.name); });
 
 }  // namespace

@@ -112,7 +112,8 @@ const auto kDataWithBackups = testing::Values(
     ReleasedData{"6609a03_one", "6609a03", "one"}, ReleasedData{"6609a03_groups", "6609a03", "groups"},
     ReleasedData{"a92921a_one", "a92921a", "one"}, ReleasedData{"a92921a_groups", "a92921a", "groups"},
     ReleasedData{"16838aa_one", "16838aa", "one"}, ReleasedData{"16838aa_groups", "16838aa", "groups"},
-    ReleasedData{"ec27239_one", "ec27239", "one"}, ReleasedData{"ec27239_groups", "ec27239", "groups"});
+    ReleasedData{"ec27239_one", "ec27239", "one"}, ReleasedData{"ec27239_groups", "ec27239", "groups"},
+    ReleasedData{"0_8_0_one", "0_8_0", "one"}, ReleasedData{"0_8_0_groups", "0_8_0", "groups"});
 const auto kArchivedData = testing::Values(ReleasedData{"c1d0e16_one", "c1d0e16", "one", true, true},
                                            ReleasedData{"c1d0e16_groups", "c1d0e16", "groups", true, true},
                                            ReleasedData{"6609a03_one", "6609a03", "one", true, true},

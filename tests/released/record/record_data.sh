@@ -93,6 +93,10 @@ write_endless_holds_and_retries() {
   lockctl -q once --every day --zone UTC --max-hold 2s overlong -- sleep 60 2>/dev/null || [ $? = 122 ]
   shows overlong '.record.code == 122'
 }
+write_former_schedules() {
+  lockctl -q once --every day --zone UTC rescheduled -- true
+  lockctl -q once --every hour --zone UTC rescheduled -- true
+}
 write_all() {
   write_names
   if has kv; then write_keys; fi
@@ -103,6 +107,7 @@ write_all() {
     write_warnings_and_alerts
   fi
   if lockctl help once | grep -e --retry-delay >/dev/null; then write_endless_holds_and_retries; fi
+  if lockctl help renew | grep -e --stopping >/dev/null; then write_former_schedules; fi
 }
 describe() {
   lockctl --output json ls >"$1.names.jsonl"

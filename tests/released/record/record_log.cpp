@@ -10,6 +10,7 @@
 #include "tests/released/record/fifth_level.hpp"
 #include "tests/released/record/fourth_level.hpp"
 #include "tests/released/record/recorded_cluster.hpp"
+#include "tests/released/record/seventh_level.hpp"
 #include "tests/released/record/sixth_level.hpp"
 
 namespace released {
@@ -366,6 +367,8 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
   FourthLevel fourth_level(cluster, random);
   FifthLevel fifth_level(cluster, random);
   SixthLevel sixth_level(cluster, random);
+  SeventhLevel seventh_level(cluster, random);
+  seventh_level.hold_under_raised_lease_limit();
   fifth_level.reach_rare_cases();
   sixth_level.reach_rare_cases();
   std::vector<lock::Story> stories(kGroupsRecorded);
@@ -381,6 +384,7 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
     if (random.below(4) == 0) fourth_level.step();
     if (random.below(5) == 0) fifth_level.step();
     if (random.below(5) == 0) sixth_level.step();
+    if (random.below(5) == 0) seventh_level.step();
     // A scenario stays in one group for a while, so that its sessions interact.
     const GroupId group(round / 300 % kGroupsRecorded);
     if (round % 5 == 0) cluster.move({"a", "d"}, group);

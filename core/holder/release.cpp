@@ -10,13 +10,16 @@ namespace {
 
 using ReleaseKind = ReleaseResult::Kind;
 
-// Returns true if the caller's renewed entry is followed by one that the caller could mean as well.
-bool is_ambiguous(const Shell& shell, const lock::EntryList& list, const lock::ListedEntry& chosen) {
+// Returns an entry that follows the caller's renewed entry, and that the caller could mean as well.
+std::optional<lock::ListedEntry> find_rival(const Shell& shell, const lock::EntryList& list,
+                                            const lock::ListedEntry& chosen) {
   const auto own = shell.kinship_of(chosen.origin);
-  if (!own.is_renewed || own.is_for_job || own.to_acquirer == Kinship::kUnrelated) return false;
-  return std::any_of(std::ranges::find(list.entries, chosen) + 1, list.entries.end(), [&](const auto& later) {
-    return later.is_detached && shell.kinship_of(later.origin).to_starter <= own.to_acquirer;
-  });
+  if (!own.is_renewed || own.is_for_job || own.to_acquirer == Kinship::kUnrelated) return std::nullopt;
+  const auto rival =
+      std::find_if(std::ranges::find(list.entries, chosen) + 1, list.entries.end(), [&](const auto& later) {
+        return later.is_detached && shell.kinship_of(later.origin).to_starter <= own.to_acquirer;
+      });
+  return rival == list.entries.end() ? std::nullopt : std::optional(*rival);
 }
 
 base::Task<ReleaseResult> break_from_outside(Shell& shell, NamedEntry entry) {
@@ -57,7 +60,7 @@ base::Task<ReleaseResult> release_chosen(Shell& shell, const ReleaseOptions& opt
   ReleaseResult result{ReleaseKind::kept, lock::Reply(lock::Released{}), entry.token, entry};
   if (!options.is_immediate) {
     if (shell.kinship_of(entry.entry.origin).is_outside) co_return co_await break_from_outside(shell, entry);
-    if (is_ambiguous(shell, list, entry.entry)) co_return result;
+    if (find_rival(shell, list, entry.entry)) co_return result;
     if (shell.has_work(entry)) co_return co_await release_after_work(shell, entry);
   }
   result.kind = ReleaseKind::sent;
@@ -99,6 +102,7 @@ base::Task<ReleaseResult> release(Shell& shell, ReleaseOptions options) {
   if (!options.owner.empty()) co_return co_await release_for_owner(shell, options);
   const auto& name = options.name;
   auto& token = options.token;
+  std::optional<lock::ListedEntry> rival;
   for (std::optional<NamedEntry> missed;; options.is_token_given = true) {
     auto listing =
         options.is_token_given ? list_entries(shell, name, token) : find_own_hold(shell, name, token);
@@ -116,6 +120,11 @@ base::Task<ReleaseResult> release(Shell& shell, ReleaseOptions options) {
     }
     const NamedEntry entry{name, token, base::get<lock::ListedEntry>(choice)};
     auto result = co_await release_chosen(shell, options, *list, entry);
+    // A job may have released its entry and exited since the listing, so a rival must be listed twice.
+    if (result.kind == ReleaseKind::kept) {
+      const auto found = find_rival(shell, *list, entry.entry);
+      if (std::exchange(rival, found) != found) continue;
+    }
     if (!reply_as<lock::NotHeld>(result.outcome) || std::exchange(missed, entry) == entry) co_return result;
   }
 }

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "core/holder/calls.hpp"
 
@@ -23,12 +24,17 @@ class TableShell : public Shell {
 
   std::vector<std::string> changes;  // the origins of the released entries, or what else has changed
   bool is_broken = false;
+  bool loses_last_entry = false;  // after the next listing
   std::set<std::string> working, pending;
 
  private:
   base::Task<client::Outcome> ask(const client::Question& question) override {
     const auto* operation = base::get_if<lock::Operation>(&question);
-    if (operation == nullptr) co_return lock::Reply(list_);
+    if (operation == nullptr) {
+      const lock::Reply listing(list_);
+      if (std::exchange(loses_last_entry, false)) list_.entries.pop_back();
+      co_return listing;
+    }
     if (const auto* renewal = base::get_if<lock::Renew>(operation)) {
       changes.emplace_back(renewal->is_released ? "leased" : "blocked");
       co_return is_broken && !renewal->is_stopping ? lock::Reply(lock::NotHeld{})
@@ -105,6 +111,15 @@ TEST(ReleaseRule, KeepsARenewedEntryIfThatOfAJobMayBeMeant) {
   shell.add("job", {.to_starter = Kinship::kCallingShell});
   EXPECT_EQ(shell.run().kind, ReleaseResult::Kind::kept);
   EXPECT_EQ(shell.changes, Changes{});
+}
+
+TEST(ReleaseRule, EndsARenewedEntryIfTheJobHasReleasedAndExitedSinceTheListing) {
+  TableShell shell;
+  shell.add("own", kOwnRenewedEntry);
+  shell.add("job", {.is_abandoned = true, .to_starter = 0});
+  shell.loses_last_entry = true;
+  EXPECT_EQ(shell.run().kind, ReleaseResult::Kind::sent);
+  EXPECT_EQ(shell.changes, Changes{"own"});
 }
 
 TEST(ReleaseRule, EndsARenewedEntryBesideThatOfASibling) {

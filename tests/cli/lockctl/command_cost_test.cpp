@@ -149,16 +149,22 @@ TEST_F(CommandCost, AcquireAndReleaseReadNothingAboutOtherScripts) {
     EXPECT_EQ(outcome.code, 0) << outcome.err;
     return std::stoi(outcome.out);
   };
-  const int alone = reads_of_pair();
-  auto others = start(R"(mkfifo $F.end; exec 8<>$F.end 9<$F.end
-    for i in $(seq 40); do
-      bash -c '$L acquire --while-pid $$ $N/$0 && read <&9' $i >>$F.tokens 8>&- &
-    done
-    mkfifo $F.pipe; read <$F.pipe; exec 8>&-; wait)");
-  ASSERT_TRUE(world::eventually([&] { return std::ranges::count(read("tokens"), '\n') == 40; }));
-  EXPECT_LE(reads_of_pair(), alone + 20);
-  create("pipe");
-  EXPECT_EQ(others.wait().code, 0);
+  const auto reads_beside = [&](int scripts) {
+    auto others = start("count=" + std::to_string(scripts) + R"(; rm -f $F.end $F.pipe $F.tokens
+      mkfifo $F.end $F.pipe; exec 8<>$F.end 9<$F.end
+      for i in $(seq $count); do
+        bash -c '$L acquire --while-pid $$ $N/$0 && read <&9' $count/$i >>$F.tokens 8>&- &
+      done
+      read <$F.pipe; exec 8>&-; wait)");
+    EXPECT_TRUE(world::eventually([&] { return std::ranges::count(read("tokens"), '\n') == scripts; }));
+    const int reads = reads_of_pair();
+    create("pipe");
+    EXPECT_EQ(others.wait().code, 0);
+    return reads;
+  };
+  // If the machine has any other renewer, `acquire` reads its own ancestors once more.
+  const int beside_one = reads_beside(1);
+  EXPECT_LE(reads_beside(41), beside_one + 20);
 }
 
 TEST(RecentProcesses, AreTestedOnlyIfTheirPidsCannotHaveWrappedAround) {

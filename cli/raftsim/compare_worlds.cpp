@@ -90,7 +90,9 @@ void add_figure_rows(const sim::Figures& real, const sim::Figures& simulated,
   for (const auto& figure : sim::kFigures) {
     if (!totals.is_meaningful(figure)) continue;
     const auto text = [&](const sim::Figures& figures) {
-      return figures.contains(figure.name) ? sim::figure_text(figure.name, figures.at(figure.name)) : "-";
+      if (!figures.contains(figure.name)) return std::string("-");
+      return (figures.contains(sim::lower_bound_key(figure.name)) ? "at least " : "") +
+             sim::figure_text(figure.name, figures.at(figure.name));
     };
     if (real.contains(figure.name) || simulated.contains(figure.name))
       rows.push_back({figure.label, text(real), text(simulated)});

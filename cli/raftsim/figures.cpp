@@ -14,7 +14,10 @@ std::string json_key_of(const sim::Figure& figure) {
   return figure.name + std::string(figure.kind == sim::FigureKind::count ? "" : "_ms");
 }
 
-void add_json_of_exits(const sim::FigureTotals& totals, ordered_json& object) {
+void add_json_of_bounds_and_exits(const sim::FigureTotals& totals, ordered_json& object) {
+  for (const auto& figure : sim::kFigures) {
+    if (totals.is_lower_bound(figure)) object["lower_bounds"].push_back(json_key_of(figure));
+  }
   for (const auto& [line, ends] : totals.exits()) {
     auto counts = ordered_json::object();
     for (const auto& [end, its] : ends) counts[end] = its.count;
@@ -29,10 +32,16 @@ std::vector<std::string> with_exit_phrases(std::vector<std::string> phrases,
   return phrases;
 }
 
+std::string total_text(const sim::Figure& figure, const sim::FigureTotals& totals) {
+  const auto total = totals.total_of(figure);
+  if (!total) return "-";
+  return (totals.is_lower_bound(figure) ? "at least " : "") + sim::figure_text(figure.name, total->value);
+}
+
 std::optional<std::string> phrase_of(const sim::Figure& figure, const sim::FigureTotals& totals) {
   const auto total = totals.total_of(figure);
   if (!total || !totals.is_meaningful(figure)) return std::nullopt;
-  auto phrase = std::string(figure.label) + " " + sim::figure_text(figure.name, total->value);
+  auto phrase = std::string(figure.label) + " " + total_text(figure, totals);
   if (total->value == 0 || totals.seeds() == 1 || figure.kind == sim::FigureKind::percentile_time)
     return phrase;
   const auto worst = sim::figure_text(figure.name, total->worst) + " in ";
@@ -85,7 +94,7 @@ ordered_json json_of_figures(const sim::Figures& figures) {
   }
   sim::FigureTotals totals;
   totals.add(0, figures);
-  add_json_of_exits(totals, object);
+  add_json_of_bounds_and_exits(totals, object);
   return object;
 }
 
@@ -96,7 +105,7 @@ ordered_json json_of_totals(const sim::FigureTotals& totals) {
       object[json_key_of(figure)] = {
           {"value", total->value}, {"worst", total->worst}, {"worst_seed", total->worst_seed}};
   }
-  add_json_of_exits(totals, object);
+  add_json_of_bounds_and_exits(totals, object);
   return object;
 }
 
@@ -126,10 +135,7 @@ std::string varied_table(const std::vector<const sim::Results*>& variants) {
     auto& row = rows.emplace_back();
     for (const auto& setting : sim::settings_in(results->scenario.varied)) row.push_back(setting.value);
     row.emplace_back(name_of(results->verdict()));
-    for (const auto& figure : figures) {
-      const auto total = results->summary.figures.total_of(figure);
-      row.push_back(total ? sim::figure_text(figure.name, total->value) : "-");
-    }
+    for (const auto& figure : figures) row.push_back(total_text(figure, results->summary.figures));
     std::map<std::string, sim::FigureTotals::Ends> exits;
     for (const auto& [line, ends] : results->summary.figures.exits()) {
       for (const auto& [end, its] : ends) exits[end].count += its.count;

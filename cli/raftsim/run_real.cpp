@@ -67,6 +67,19 @@ bool has_history(const sim::Scenario& scenario) {
   return !scenario.has_scripts() && real::copy_places(scenario).empty();
 }
 
+// A program may exit before most faults of its scenario, so a pass must say what it has withstood.
+void print_faults_and_figures(const sim::RunResult& outcome) {
+  std::string faults;
+  for (const auto& name : sim::fault_counters()) {
+    if (const auto at = outcome.coverage.find(name); at != outcome.coverage.end() && at->second != 0)
+      faults += (faults.empty() ? "" : ", ") + name + " " + std::to_string(at->second);
+  }
+  print_out("  faults: %s\n", faults.empty() ? "none" : faults.c_str());
+  sim::FigureTotals totals;
+  totals.add(outcome.seed, outcome.figures);
+  for (const auto& line : figure_lines(totals)) print_out("  %s\n", line.c_str());
+}
+
 void print_real(const sim::Scenario& scenario, const Judged& judged, const Judged* simulated) {
   const auto& outcome = judged.outcome;
   print_out(
@@ -82,6 +95,8 @@ void print_real(const sim::Scenario& scenario, const Judged& judged, const Judge
               scenario.expect_fail == outcome.violation->check ? ", as expected" : "",
               outcome.violation->what.c_str());
     for (const auto& line : outcome.violation->lines) print_out("    %s\n", line.c_str());
+  } else if (!real::copy_places(scenario).empty()) {
+    print_faults_and_figures(outcome);
   }
   for (const auto& name : scenario.checks.skipped) print_out("  skipped: the check %s\n", name.c_str());
   for (const auto& why : judged.missing)

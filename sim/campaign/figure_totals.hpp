@@ -23,6 +23,8 @@ class FigureTotals {
   };
   // Returns nullopt if no seed has a value.
   std::optional<Total> total_of(const Figure& figure) const;
+  // Returns true if a seed has ended before the time that it was measuring.
+  bool is_lower_bound(const Figure& figure) const { return by_value_.contains(lower_bound_key(figure.name)); }
   // Returns false for a median or a percentile without five waits per seed, and five in all above it.
   bool is_meaningful(const Figure& figure) const;
 

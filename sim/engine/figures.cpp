@@ -36,6 +36,10 @@ std::optional<ScriptEnd> exit_of_key(std::string_view key) {
                    std::string(key.substr(kExitPrefix.size(), space - kExitPrefix.size()))};
 }
 
+std::string lower_bound_key(std::string_view name) {
+  return "at least " + std::string(name);
+}
+
 std::string wait_key(std::uint64_t millis) {
   std::uint64_t unit = 1;
   while (millis / unit >= 1000) unit *= 10;
@@ -52,6 +56,15 @@ void Measured::add_time(const std::string& name, Duration time, Moment start) {
   if (values.contains(name) && values.at(name) >= millis) return;
   values[name] = millis;
   worst[name] = start;
+}
+
+Figures Measured::figures() const {
+  auto all = values;
+  for (const auto& [name, why] : cut_off) {
+    const Figure* figure = find_figure(name);
+    if (figure != nullptr && figure->kind != FigureKind::count) all[lower_bound_key(name)] = 1;
+  }
+  return all;
 }
 
 void Measured::add_count(const std::string& name, Moment moment) {

@@ -34,7 +34,7 @@ inline constexpr std::array kFigures{
            "Grants of a lock or of a run of a job, for each name.", false},
     Figure{"leases_lost", "leases lost", FigureKind::count,
            "Holds that a client had received, and that ended because their lease or their session expired, "
-           "also after a crash of that client."},
+           "also after a crash of that client. A hold whose work had finished does not count."},
     Figure{"commands_killed", "commands killed", FigureKind::count,
            "Commands that `lockctl` stopped because their lock was lost or about to be."},
     Figure{"jobs_doubled", "jobs doubled", FigureKind::count,
@@ -57,8 +57,9 @@ inline constexpr std::array kFigures{
     Figure{"longest_wait", "longest wait", FigureKind::longest_time,
            "The longest such time, also of requests that gave up or never ended."},
     Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time,
-           "Longest time that a client waited for any reply, over all of its attempts. A place in a queue "
-           "counts as a reply."},
+           "Longest time that a call, such as an acquire or a release, waited for a reply, over all of its "
+           "attempts. A place in a queue counts as a reply. The renewals of a session do not count, so limit "
+           "`commands_killed` for a holder."},
     Figure{"longest_takeover", "longest takeover", FigureKind::longest_time,
            "Longest time from the crash, the kill or the pause of a command to the start of the first "
            "one after its hold has ended. It counts only if another start waits for that lock, or is still "
@@ -83,6 +84,9 @@ inline constexpr const char* kExitCodes = "exit_codes";
 // Figures counts such ends under these keys.
 std::string exit_key(const ScriptEnd& end);
 std::optional<ScriptEnd> exit_of_key(std::string_view key);
+
+// Figures has this key for a time that is only a lower bound.
+std::string lower_bound_key(std::string_view name);
 
 // Figures also has a histogram of the waits, so that percentiles can span several seeds. Its keys stand for
 // milliseconds, rounded up to three digits.
@@ -120,6 +124,8 @@ struct Measured {
 
   void add_time(const std::string& name, Duration time, Moment start);
   void add_count(const std::string& name, Moment moment);
+  // Returns the values, and the lower_bound_key() of each time that was cut off.
+  Figures figures() const;
 };
 
 // Selects exits by their code.

@@ -1,6 +1,7 @@
 #include "sim/real/copies.hpp"
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <utility>
 
@@ -100,12 +101,15 @@ void Copies::restart(sim::Place place) {
   if (!found->second.is_paused) launch(place, found->second);
 }
 
+// After a pause, the work races with the lockctl that stops it. A test must let the work win that race.
 void Copies::set_paused(sim::Place place, bool is_paused) {
+  constexpr sim::Duration kHeadStart = std::chrono::milliseconds(200);
   const auto found = machines_.find(place);
   if (found == machines_.end()) return;
   auto& machine = found->second;
   machine.is_paused = is_paused;
-  is_paused ? void(stop_marked(machine.mark)) : continue_marked(machine.mark);
+  is_paused ? void(stop_marked(machine.mark)) : continue_marked_work(machine.mark);
+  machine.lockctl_resumes_at = is_paused ? std::nullopt : std::optional(run_.queue.now() + kHeadStart);
   if (machine.awaits_resume) restart(place);
 }
 
@@ -113,6 +117,10 @@ std::optional<sim::Violation> Copies::reap(sim::Time now) {
   constexpr sim::Duration kTimeForLeftovers = std::chrono::seconds(5);
   for (const auto place : unfinished()) {
     auto& machine = machines_.at(place);
+    if (machine.lockctl_resumes_at && now >= *machine.lockctl_resumes_at) {
+      machine.lockctl_resumes_at.reset();
+      continue_marked(machine.mark);
+    }
     if (!machine.process || !machine.process->has_exited()) continue;
     if (!machine.exited_at) {
       machine.exited_at = now;
@@ -145,6 +153,10 @@ std::optional<sim::Violation> Copies::failure_of(sim::Place place, const Machine
   if (!is_check && exit.code >= holder::kUnknownOutcome && exit.code <= holder::kFailed)
     violation.lines.emplace_back(
         "lockctl uses that code; if a copy may give up during a fault, let it exit with 0");
+  if (!is_check && exit.signal == SIGTERM)
+    violation.lines.emplace_back(
+        "lockctl stops a --while-pid script that loses its lock; to accept that, test "
+        "`sh -c './SCRIPT || [ $? = 143 ]'`");
   if (!is_check || (exit.code != kNotExecutable && exit.code != kNotFound)) return violation;
   run_.status.set_inconclusive(ended + ", so it could not be run; correct --check");
   return std::nullopt;

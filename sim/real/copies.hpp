@@ -62,6 +62,7 @@ class Copies {
     std::optional<Exit> exit = {};
     std::optional<sim::Time> exited_at = {};
     std::deque<std::string> last_lines = {};
+    std::optional<sim::Time> lockctl_resumes_at = {};
     bool is_paused = false;
     bool awaits_resume = false;  // The machine has restarted while it is paused.
   };

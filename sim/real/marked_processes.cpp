@@ -85,6 +85,14 @@ void continue_marked(const std::string& machine) {
   for (const auto process : marked_processes(machine)) ::kill(process, SIGCONT);
 }
 
+void continue_marked_work(const std::string& machine) {
+  for (const auto process : marked_processes(machine)) {
+    std::error_code error;
+    const auto program = std::filesystem::read_symlink("/proc/" + std::to_string(process) + "/exe", error);
+    if (program.filename() != "lockctl") ::kill(process, SIGCONT);
+  }
+}
+
 void kill_marked(const std::string& machine) {
   for (const auto process : stop_marked(machine)) ::kill(process, SIGKILL);
 }

@@ -19,6 +19,8 @@ bool has_socket(const std::string& machine, std::uint64_t inode);
 // Sends SIGSTOP to all of them, and returns them.
 std::set<pid_t> stop_marked(const std::string& machine);
 void continue_marked(const std::string& machine);
+// Continues all except the processes of lockctl.
+void continue_marked_work(const std::string& machine);
 // Kills them like a loss of power: none sees the end of another.
 void kill_marked(const std::string& machine);
 

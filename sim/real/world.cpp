@@ -463,7 +463,7 @@ void World::add_figures(sim::RunResult& result) {
   std::erase_if(measured.values, [&](const auto& value) {
     return !is_measured(scenario, {value.first, {}, {}});
   });
-  result.figures = measured.values;
+  result.figures = measured.figures();
   if (has_only_copies(scenario) && !monitor_.external_holds().empty())
     measured.cut_off["leases_lost"] = {{copy_places(scenario).front(), now()},
                                        "had a lease that had not ended"};

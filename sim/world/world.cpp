@@ -315,7 +315,7 @@ void World::finish(RunResult& result) {
   overlaps_.tell(run_.coverage);
   auto measured = measure_clients(run_, deployment_.surroundings);
   if (recorder_ || !scenario.bounds.empty()) harms_.name_causes(measured);
-  result.figures = measured.values;
+  result.figures = measured.figures();
   if (recorder_) recorder_->measured(measured);
   if (!run_.status.failed()) check_overlaps(run_, deployment_.surroundings);
   if (written_.ignores_bounds) run_.scenario.bounds.clear();

@@ -35,7 +35,7 @@ std::string loss_message(const LossContext& context, const holder::Notice& notic
       return lock + " could not be renewed in time; terminating " + work + " before the " +
              format_rounded(context.ttl) + " lease expires";
     case Kind::terminating_for_max_hold:
-      return lock + ": " + max_hold + " reached; terminating " + work;
+      return lock + ": " + max_hold + " is nearly reached; terminating " + work;
     case Kind::killed:
       return work + " did not exit after SIGTERM; sent SIGKILL";
     case Kind::stuck:

@@ -57,6 +57,9 @@ base::Result<AcquireCaller> AcquireCaller::find(const holder::DetachedAcquire& a
     // A stated lease or owner needs no caller, so a script may leave the request behind.
     if (acquire.is_plain() || !is_background_job(origin.acquirer, origin.shells.front()))
       found.caller_ = WatchedScript::open(origin.shells.front().pid);
+    // A program may run the steps of several jobs, so only the stated owner identifies the holder.
+    if (acquire.lock.request.terms.owner.size() != 0 && !is_shell(origin.shells.front().pid))
+      origin.shells.clear();
   }
   return found;
 }

@@ -33,9 +33,7 @@
 namespace lockctl {
 
 // Without --on-fail, only an attempt that has left no result is repeated.
-constexpr const char* kWithoutResult =
-    " and left no result, as after SIGKILL; with --on-fail replay, a command that SIGKILL ends is not run "
-    "again";
+constexpr const char* kWithoutResult = " and left no result, as after a crash or SIGKILL";
 
 std::vector<std::string> job_variables(const Once& once, std::uint32_t attempt,
                                        std::optional<std::int64_t> period) {

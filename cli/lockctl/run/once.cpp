@@ -186,8 +186,10 @@ struct OnceFlags {
       throw UsageError("--again, --dry-run and --declare exclude each other");
     if (once.typed.every.empty()) {
       if (dry_run || declares) throw UsageError("--dry-run and --declare require --every");
-      if (catch_up || again || !zone.empty())
-        throw UsageError("--zone, --catch-up and --again require --every");
+      if (again)
+        throw UsageError(
+            "--again requires --every; to repeat another job, use `lockctl status NAME --clear`");
+      if (catch_up || !zone.empty()) throw UsageError("--zone and --catch-up require --every");
       if (!grace.empty() || keep_stderr) throw UsageError("--grace and --keep-stderr require --every");
       if (keep.empty()) once.fresh = kFresh;
     } else {

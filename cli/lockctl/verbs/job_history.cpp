@@ -21,7 +21,7 @@ std::vector<std::string> history_cells(const client::HistoryRow& row, const lock
                       : row.skipped == lock::PeriodState::overlapped ? "skipped, overlap"
                                                                      : "missed";
     const auto until = row.ends ? "until " + period_time_text(job, *row.ends) : "since then";
-    return {period_time_text(job, row.begins), why, "-", "-", "-", "(no run " + until + ")"};
+    return {period_time_text(job, row.begins), why, "-", "-", "-", "(no run in any period " + until + ")"};
   }
   const auto& run = *row.run;
   return {period_time_text(job, row.begins),

@@ -110,7 +110,8 @@ std::string blame_for(const WorkOverlap& overlap, const Scenario& scenario) {
   if (culprit.is_guarded)
     return "the hold of " + client +
            " had ended, and its machine did not stop the work in time, as after a pause "
-           "or with a wrong clock; protect the resource with `lockctl fence`";
+           "or with a wrong clock; protect the resource with `lockctl fence`, which --real verifies with "
+           "--check";
   const bool only_warns = culprit.call.find("warn") != std::string::npos;
   return "the script caused it: the hold of " + client + " had ended, and nothing stops the work after `" +
          culprit.call +

@@ -109,15 +109,21 @@ std::optional<std::pair<Time, Time>> HarmChecks::missed_chance(const Harm& harm)
   return std::nullopt;
 }
 
-// Returns the disturbance that covers most of the time, or "" if the disturbances do not explain the harm.
+// Returns the disturbances that cover most of the time, or "" if the disturbances do not explain the harm.
 std::string HarmChecks::cause_of(const Harm& harm) const {
   const auto spans = disturbances_.of(harm.place, harm.from, harm.at);
-  const auto chief = std::ranges::max_element(spans, {}, [&](const Disturbances::Span& span) {
+  if (spans.empty() || missed_chance(harm)) return "";
+  const auto covered = [&](const Disturbances::Span& span) {
     return std::min(span.until, harm.at) - std::max(span.from, harm.from);
-  });
-  if (chief == spans.end() || missed_chance(harm)) return "";
-  return chief->what + " from " + rounded(chief->found) +
-         (chief->until < harm.at ? " to " + rounded(chief->until) : " on");
+  };
+  const auto most = covered(*std::ranges::max_element(spans, {}, covered));
+  std::string causes;
+  for (const auto& span : spans) {
+    if (covered(span) != most) continue;
+    causes += (causes.empty() ? "" : ", and ") + span.what + " from " + rounded(span.found) +
+              (span.until < harm.at ? " to " + rounded(span.until) : " on");
+  }
+  return causes;
 }
 
 void HarmChecks::judge(const Harm& harm) {

@@ -32,8 +32,8 @@ Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place firs
     });
     if (clients.scripts.has_started(script->line)) {
       if (limits_exits || !clients.scripts.has_only_failed(script->line)) return std::nullopt;
-      return "every call of lockctl was refused or did not reach the cluster; if that is intended, expect "
-             "its exit_codes";
+      return "every call of lockctl was refused or did not reach the cluster; if that is intended, list "
+             "the exit code, as in \"expect\": {\"exit_codes\": [0, 125]}";
     }
     return script->cron ? "its crontab line was never due; set clock.start to shortly before its time"
                         : "its line was never started";

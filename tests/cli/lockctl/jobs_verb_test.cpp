@@ -94,7 +94,7 @@ TEST_F(JobsVerb, AJobWithoutARecordStaysLateUntilItIsRemoved) {
   EXPECT_THAT(listed.out, ContainsRegex("LATE\njob .* [0-9.]+m?s\n"));
   EXPECT_THAT(shell("lockctl status job").out, HasSubstr("late by "));
   EXPECT_GT(json::parse(out("lockctl -o json jobs job"))["late_ms"], 0);
-  EXPECT_THAT(out("lockctl jobs job"), ContainsRegex("missed .*no run since then"));
+  EXPECT_THAT(out("lockctl jobs job"), ContainsRegex("missed .*no run in any period since then"));
 
   EXPECT_EQ(json::parse(out("lockctl -o json jobs job --remove")),
             json({{"name", "job"}, {"existed", true}}));
@@ -448,7 +448,7 @@ std::string hour_text(std::int64_t hour) {
 TEST(JobHistoryText, ShowsGapsUntilRerunsFillThem) {
   const auto gap = history_of({run_of_hour(16), run_of_hour(19)});
   EXPECT_THAT(gap, HasSubstr(hour_text(17) + "  missed"));
-  EXPECT_THAT(gap, HasSubstr("no run until " + hour_text(19)));
+  EXPECT_THAT(gap, HasSubstr("no run in any period until " + hour_text(19)));
   EXPECT_THAT(gap.substr(gap.find("--period")), HasSubstr(hour_text(18)));
   EXPECT_THAT(history_of({run_of_hour(16), run_of_hour(19), run_of_hour(17, 0, true)}),
               HasSubstr(hour_text(18) + "  missed"));

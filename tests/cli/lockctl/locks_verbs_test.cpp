@@ -240,7 +240,7 @@ TEST(LockctlMaxHold, EndsTheCommandNearItsEndAndLeavesTheLockDelay) {
                         "sleep 0.5; echo half; sleep 60"});
   EXPECT_EQ(end.code, 122) << end.err;
   EXPECT_EQ(end.out, "half\n");
-  EXPECT_NE(end.err.find("--max-hold 9s reached"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find("--max-hold 9s is nearly reached"), std::string::npos) << end.err;
   EXPECT_TRUE(eventually([&] {
     return ctl({"status", name}).out.find("blocked   for another") != std::string::npos;
   }));

@@ -63,6 +63,7 @@ TEST(LockctlOnce, SaysWhatIsWrongWithASchedule) {
   EXPECT_NE(error({"--every", "day", "--keep", "1h"}).find("--keep cannot be used with --every"),
             std::string::npos);
   EXPECT_NE(error({"--catch-up"}).find("require --every"), std::string::npos);
+  EXPECT_NE(error({"--again"}).find("status NAME --clear"), std::string::npos);
 }
 
 TEST(LockctlOnce, OneRunsAndAllPrintTheSameAndExitWithTheSameCode) {

@@ -457,7 +457,7 @@ TEST_F(OwnEntry, AnInnerMaximumStopsOnlyTheInnerScript) {
   create("helper", ". $F.steps; t=$($L acquire --while-pid $$ --max-hold 9s $N); step never");
   auto script = start_script(acquire_ + "{ bash $F.helper; } 2>$F.log; step end");
   written_pid("end");
-  EXPECT_THAT(read("log"), testing::HasSubstr("--max-hold reached"));
+  EXPECT_THAT(read("log"), testing::HasSubstr("--max-hold is nearly reached"));
   EXPECT_TRUE(gets_entries(1));
   expect_clean_end(script);
 }

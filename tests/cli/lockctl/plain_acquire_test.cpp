@@ -171,6 +171,23 @@ TEST_F(PlainAcquire, AProgramReleasesItsOwnLock) {
   EXPECT_FALSE(is_held());
 }
 
+TEST_F(PlainAcquire, OneJobOfAProgramCannotReleaseTheLockOfAnotherOwner) {
+  create("mk",
+         "first:\n\t@$(L) acquire --owner first $(N)\n"
+         "second:\n\t-@$(L) acquire -n --owner second $(N)\n\t@$(L) release $(N)\n");
+  const auto end = start("exec make -f $F.mk first second").wait();
+  EXPECT_NE(end.code, 0);
+  EXPECT_THAT(end.err, HasSubstr("--owner"));
+  EXPECT_EQ(world::ctl({"release", "--owner", "first", name_}).code, 0);
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(PlainAcquire, AProgramThatStillRunsIsNoProofOfWork) {
+  create("mk", "all:\n\t@$(L) acquire $(N)\n\t@$(L) status $(N)\n\t@$(L) release $(N)\n");
+  EXPECT_THAT(start("exec make -i -f $F.mk").wait().out,
+              HasSubstr("(make), is still running, but may have turned to other jobs"));
+}
+
 TEST_F(PlainAcquire, AReleaseWithoutATokenEndsOnlyTheHoldOfItsScript) {
   create("helper", "trap '$L -q release $N; echo $?' EXIT; $L -q acquire -n $N || exit");
   for (const auto& bash : bashes_) {

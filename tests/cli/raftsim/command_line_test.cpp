@@ -622,6 +622,33 @@ TEST_F(CommandLine, CheckKeepsItsBudgetWhileItReads) {
             "undecided: the memory limit was reached; raise --memory\n");
 }
 
+TEST_F(CommandLine, ATakeoverThatNeverHappenedIsALowerBound) {
+  const auto scenario = [](const std::string& patience) {
+    return R"({"raftsim": 1, "name": "x", "seeds": [1], "cluster": {"servers": 1},
+      "workload": [{"command": "lockctl run db -- sleep 30", "offset": "1s"},
+        {"command": "lockctl run )" +
+           patience + R"( db -- true", "offset": "10s"}],
+      "timeline": [{"at": "5s", "do": "crash", "select": "all", "for": "30s"}],
+      "expect": {"exit_codes": [0, 122, 125]}})";
+  };
+  write("leaves.json", scenario("-w 20s"));
+  write("stays.json", scenario("--timeout 5m"));
+  EXPECT_THAT(shell("raftsim run leaves.json"), HasSubstr("longest takeover at least "));
+  EXPECT_THAT(shell("raftsim run leaves.json --output json"),
+              ContainsRegex(R"("lower_bounds":[^}]*"longest_takeover_ms")"));
+  EXPECT_THAT(shell("raftsim run stays.json"), ContainsRegex("longest takeover [0-9]"));
+}
+
+TEST_F(CommandLine, FaultsThatLastEquallyLongAreAllNamedAsTheCause) {
+  write("both.json", R"({"raftsim": 1, "name": "x", "seeds": [1], "cluster": {"servers": 1},
+    "workload": [{"command": "lockctl run -t 5s db -- sleep 20", "offset": "1s"}],
+    "timeline": [{"at": "5s", "do": "delay", "select": "client:1", "by": "500ms", "for": "10s"},
+      {"at": "5s", "do": "loss", "select": "client:1", "probability": 0.9, "for": "10s"}],
+    "expect": {"commands_killed": 0}})");
+  EXPECT_THAT(shell("raftsim run both.json | grep 'its cause'"),
+              AllOf(HasSubstr("delayed"), HasSubstr("lost")));
+}
+
 TEST_F(CommandLine, CheckRefusesAnUnsupportedModelOrIsolationLevelByName) {
   EXPECT_THAT(shell("raftsim check h --model bank", 64), HasSubstr(R"(unknown model "bank")"));
   EXPECT_THAT(shell("raftsim check h --isolation read-committed", 64),

@@ -339,6 +339,24 @@ TEST(RunReal, AProgramThatNoFaultReachesOrThatHangsIsNoPass) {
   EXPECT_THAT(hung.said, HasSubstr("exceeded limits.wall"));
 }
 
+// The write is already due when the pause ends.
+TEST(RunReal, PausedWorkResumesBeforeTheLockctlThatWouldStopIt) {
+  const auto program = script_file("late.sh", R"(cd $RAFTSIM_SHARED
+    lockctl run -t 9s a -- sh -c 'sleep 5; /bin/true; /bin/true; /bin/true; : >written' || :)");
+  const auto ran = raftsim("run --real " + scenario_file(R"("cluster": {"servers": 1},
+      "timeline": [{"at": "3s", "do": "pause", "select": "holder:a", "for": "10s"}])") +
+                           " --check 'test -e $RAFTSIM_SHARED/written' -- " + program);
+  EXPECT_EQ(ran.code, 0) << ran.said;
+  EXPECT_THAT(ran.said, testing::ContainsRegex("faults: [a-z_]*pauses 1\n.*leases lost 1"));
+}
+
+TEST(RunReal, SaysHowToAcceptTheStopOfAScript) {
+  const auto program = script_file("stopped.sh", "lockctl run a -- true; kill $$");
+  const auto ran = raftsim("run --real " + scenario_file(R"("cluster": {"servers": 1})") + " -- " + program);
+  EXPECT_EQ(ran.code, 1) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("[ $? = 143 ]"));
+}
+
 TEST(RunReal, RefusesWhatMakesNoSense) {
   EXPECT_THAT(raftsim("run --real --until 1s " + kEveryFault).said, HasSubstr("would leave out timeline["));
   EXPECT_THAT(raftsim("run --real --copies 2 " + kEveryFault).said, HasSubstr("--copies needs a program"));

@@ -11,6 +11,7 @@
 #include "core/client/connect_timeout.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/client/cluster_poll.hpp"
+#include "net/client/wait_announcement.hpp"
 #include "net/os/random.hpp"
 #include "net/os/timer.hpp"
 #include "net/tls/credential_source.hpp"
@@ -112,6 +113,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   std::map<std::string, ClientConnection::Failure> failures;  // by endpoint, while `incompatible` is set
   std::unique_ptr<ClusterPoll> poll;                          // while a cluster-id check is pending
   std::string certificate_refusal;
+  WaitAnnouncement wait_announcement;
   bool stopped = false;
 };
 
@@ -129,6 +131,7 @@ client::CallId ClientDriver::Impl::begin(client::Question question, std::optiona
 
 void ClientDriver::Impl::stop() {
   stopped = true;
+  wait_announcement.withdraw();
   timer.cancel();
   poll.reset();
   for (const auto& [link, connection] : connections) connection->close();
@@ -164,6 +167,7 @@ void ClientDriver::Impl::carry_out(client::Effects effects, Leaves sends) {
   }
   for (const auto& wanted : effects.connects) connect(wanted);
   wake_at(effects.wake_at);
+  if (!security.connect_in_process) wait_announcement.update(effects);
   call_back(effects);
 }
 

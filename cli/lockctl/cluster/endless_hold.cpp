@@ -26,14 +26,13 @@ std::string describe_acquirer(const client::Outcome& entries) {
   const auto origin = list != nullptr && !list->entries.empty()
                           ? EntryOrigin::decode(list->entries.front().origin)
                           : std::nullopt;
-  if (!origin) return "";
+  if (!origin || origin->shells.empty()) return "";
   // A service manager runs for good, so only the command of its unit counts.
   if (const auto owner = origin->unit == 0 ? origin->owner() : std::nullopt) {
     return "the process that acquired it, " + describe_processes({*owner}) + ", is still running" +
            (is_shell(owner->pid) ? "" : ", but may have turned to other jobs");
   }
-  const auto& process =
-      origin->unit != 0 || origin->shells.empty() ? origin->acquirer : origin->shells.back();
+  const auto& process = origin->unit != 0 ? origin->acquirer : origin->shells.back();
   return "the process that acquired it, " + std::to_string(process.pid) +
          ", has exited, but its work may continue in other processes";
 }

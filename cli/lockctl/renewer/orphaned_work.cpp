@@ -6,6 +6,7 @@
 
 #include "cli/lockctl/held_work/process_probe.hpp"
 #include "core/holder/calls.hpp"
+#include "net/client/wait_announcement.hpp"
 
 namespace lockctl {
 
@@ -34,7 +35,10 @@ void OrphanedWork::update() {
 
 void OrphanedWork::on_status(const client::Outcome& outcome) {
   if (const auto* view = holder::reply_as<lock::NameView>(outcome)) {
-    for (const auto& waiter : view->line) waiters_.push_back(net::local_pid_in(waiter.who).value_or(0));
+    for (const auto& waiter : view->line) {
+      const auto pid = net::local_pid_in(waiter.who);
+      if (pid && net::has_announced_wait(*pid)) waiters_.push_back(*pid);
+    }
     const auto its = std::ranges::find(view->holders, token_, &lock::Holder::token);
     if (its != view->holders.end() && names_.size() == 1)
       std::ranges::copy(its->with, std::back_inserter(names_));

@@ -177,7 +177,7 @@ TEST_F(PlainAcquire, OneJobOfAProgramCannotReleaseTheLockOfAnotherOwner) {
          "second:\n\t-@$(L) acquire -n --owner second $(N)\n\t@$(L) release $(N)\n");
   const auto end = start("exec make -f $F.mk first second").wait();
   EXPECT_NE(end.code, 0);
-  EXPECT_THAT(end.err, HasSubstr("--owner"));
+  EXPECT_THAT(end.err, testing::AllOf(HasSubstr("--owner"), testing::Not(HasSubstr("has exited"))));
   EXPECT_EQ(world::ctl({"release", "--owner", "first", name_}).code, 0);
   EXPECT_FALSE(is_held());
 }

@@ -168,6 +168,20 @@ class WatchedProcess : public StoppedWork {
   }
 };
 
+TEST_F(WatchedProcess, LeavesWorkThatIsNotTakenForAWaiterWithItsPidInAnotherContainer) {
+  create("work", "echo $$ >$F.pid; until [ -e $F.finish ]; do sleep 0.02; done");
+  auto script = start("$L acquire --while-pid $$ $N >/dev/null; sh $F.work & wait");
+  const auto work = std::to_string(written_pid("pid"));
+  script.signal(SIGKILL);
+  create("init", "echo $((" + work + " - 1)) >/proc/sys/kernel/ns_last_pid; $L run -w 4s $N -- true; exit");
+  auto waiter = start("unshare --pid --fork --mount-proc bash $F.init");
+  ASSERT_TRUE(gets_a_waiter());
+  EXPECT_THAT(status()["line"][0]["who"].get<std::string>(), testing::HasSubstr(":" + work + " "));
+  EXPECT_EQ(waiter.wait().code, 124);
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
 TEST_F(WatchedProcess, IsRefusedIfItCannotBeWatchedOrStopped) {
   const std::string container = "unshare --pid --fork --mount-proc ";
   create("acquire", "$L acquire --while-pid $$ $1 $N >/dev/null && $L release $N; exit");

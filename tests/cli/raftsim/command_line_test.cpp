@@ -623,11 +623,11 @@ TEST_F(CommandLine, CheckKeepsItsBudgetWhileItReads) {
 }
 
 TEST_F(CommandLine, ATakeoverThatNeverHappenedIsALowerBound) {
-  const auto scenario = [](const std::string& patience) {
+  const auto scenario = [](const std::string& options) {
     return R"({"raftsim": 1, "name": "x", "seeds": [1], "cluster": {"servers": 1},
       "workload": [{"command": "lockctl run db -- sleep 30", "offset": "1s"},
         {"command": "lockctl run )" +
-           patience + R"( db -- true", "offset": "10s"}],
+           options + R"( db -- true", "offset": "10s"}],
       "timeline": [{"at": "5s", "do": "crash", "select": "all", "for": "30s"}],
       "expect": {"exit_codes": [0, 122, 125]}})";
   };

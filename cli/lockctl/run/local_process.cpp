@@ -33,7 +33,9 @@
 namespace lockctl {
 
 // Without --on-fail, only an attempt that has left no result is repeated.
-constexpr const char* kWithoutResult = " and left no result, as after a crash or SIGKILL";
+constexpr const char* kWithoutResult =
+    " and left no result, as after a crash or SIGKILL; if SIGKILL ends only the command, an explicit "
+    "--on-fail replay prevents another attempt";
 
 std::vector<std::string> job_variables(const Once& once, std::uint32_t attempt,
                                        std::optional<std::int64_t> period) {

@@ -33,10 +33,9 @@ base::Result<ScriptWork> read_work(const std::vector<std::string>& words) {
   if (words.size() == 1 && (words[0] == "true" || words[0] == "false"))
     return ScriptWork{Duration(0), words[0] == "true" ? 0 : 1};
   if (words.size() != 2 || words[0] != "sleep") {
-    return base::Error{
-        "cannot run '" + words.front() +
-        "' in a scenario; the work, also under a lock, is `sleep DURATION`, `true` or `false`; " +
-        "outside a lock's command, a line can also have `lockctl`, `trap` and `exit`"};
+    return base::Error{"cannot run '" + words.front() +
+                       "' in a scenario; the work is `sleep DURATION`, `true` or `false`, also after `--`; "
+                       "elsewhere a line can have `lockctl`, `trap` and `exit` too"};
   }
   const auto& text = words[1];
   if (text == "infinity") return ScriptWork{kScriptSleepMax};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/duration.hpp"
 #include "net/os/clock.hpp"
 #include "sim/real/client_processes.hpp"
 #include "sim/real/copy_clients.hpp"

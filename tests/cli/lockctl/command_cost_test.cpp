@@ -89,10 +89,16 @@ TEST_F(CommandCost, WritingAKeyWaitsForOneCommit) {
   EXPECT_EQ(round_trips_of("traced kv put $M 1"), 2U);
 }
 
-TEST_F(CommandCost, ASingleEndpointAddsNoRoundTrip) {
-  const std::string one = "export LOCKD_ENDPOINTS=${LOCKD_ENDPOINTS%%,*}; ";
-  EXPECT_EQ(round_trips_of(one + "traced acquire $M"), 3U);
-  EXPECT_EQ(round_trips_of(one + "$L acquire $M; traced release $M"), 2U);
+// A request can travel with the opening of its session only to the leader.
+TEST_F(CommandCost, ASingleEndpointAddsARoundTripOnlyAtAFollower) {
+  const auto only = [](const std::string& role) {
+    return "LOCKD_ENDPOINTS=$($L -o json members | jq -ers 'map(select(.role == \"" + role +
+           "\"))[0].address'); ";
+  };
+  EXPECT_EQ(round_trips_of(only("leader") + "traced acquire $M"), 3U);
+  EXPECT_EQ(round_trips_of(only("leader") + "$L acquire $M; traced release $M"), 2U);
+  EXPECT_LE(round_trips_of(only("voter") + "traced acquire $M"), 4U);
+  EXPECT_LE(round_trips_of(only("voter") + "$L acquire $M; traced release $M"), 3U);
 }
 
 // Without -t it also reads the hold's lease. Whether that overlaps the commit depends on the servers' timing.

@@ -21,9 +21,8 @@ dpkg-deb --root-owner-group -b "$directory/later" "$directory/packages/later.deb
 released=$(readlink -f "${2:?the folder with the programs of 0.7.0}") old=$directory/released
 commit=ec27239
 dpkg-deb -R "$packages/$deb" "$old"
-rm -r "$old/usr/share/lockd" "$old/DEBIAN/md5sums"
-mkdir -p "$old/etc/lockd"
-for file in debian/{conffiles,postinst,postrm,prerm}:DEBIAN lockd.toml:etc/lockd lockd.service:lib/systemd/system; do
+rm "$old/DEBIAN/md5sums"
+for file in debian/{postinst,postrm,prerm}:DEBIAN lockd.toml:usr/share/lockd lockd.service:lib/systemd/system; do
   git show "$commit:packaging/${file%:*}" >"$old/${file#*:}/$(basename "${file%:*}")"
 done
 sed -i 's/^Version: .*/Version: 0.7.0/' "$old/DEBIAN/control"
@@ -87,7 +86,9 @@ is_so "and has its lock with the volume" 'systemctl stop lockd && rm -r /var/lib
 
 say "An upgrade from 0.7.0"
 endpoint=127.0.0.1:7101
-is_so "the old package serves a port" 'dpkg -P lockd && dpkg -i /packages/released.deb && lockctl acquire -t 1h held'
+is_so "the old package is set to serve a port" 'dpkg -P lockd && dpkg -i /packages/released.deb &&
+  sed -i "s/^listen = .*/listen = \"$LOCKD_ENDPOINTS\"/" /etc/lockd/lockd.toml && systemctl restart lockd &&
+  lockctl acquire -t 1h held'
 is_so "the new one keeps it for old clients" "dpkg -i /packages/$deb && lockd --version | grep -v ' 0.7.0'
   setpriv --reuid nobody --regid nogroup --clear-groups /packages/released-lockctl run deploy -- true
   lockctl status --held held"

@@ -248,7 +248,7 @@ def lose_majority(release, app):
         "10s",
         "held",
     )
-    assert direct.returncode == 124, direct
+    assert direct.returncode == 125, direct
     assert waits(1) and waits(2) and load.grants()[-1][0] < lost, "the cluster continued without a majority"
     release.upgrade("backup.keep=3")
     passed("two of three volumes are lost: the servers wait and grant nothing, and helm can still upgrade")

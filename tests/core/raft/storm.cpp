@@ -41,6 +41,17 @@ Cluster past_cluster(base::Random& random, std::uint64_t servers) {
   return Cluster(logs, terms, [&](raft::Config config) { return shaken(std::move(config), random); });
 }
 
+// After a slow write or a late vote, a server extends the election that is under way, by up to two writes.
+Duration rest_of_election(const Cluster& cluster) {
+  Duration rest{0};
+  for (const auto& [id, server] : cluster.servers()) {
+    const auto& tuning = server.config.tuning;
+    const auto left = std::min(server.raft->deadline() - server.now, 2 * tuning.write_max);
+    rest = std::max(rest, left + tuning.election_max);
+  }
+  return rest;
+}
+
 constexpr std::size_t kBagMax = 80;
 
 }  // namespace
@@ -260,6 +271,7 @@ bool Storm::recovers() {
     if (!server.raft) cluster_.restart(id);
   }
   cluster_.run(4s);
+  if (!cluster_.leader()) cluster_.run(rest_of_election(cluster_));
   for (const auto& [id, server] : cluster_.servers()) {
     tell([&] {
       const auto& raft = *server.raft;

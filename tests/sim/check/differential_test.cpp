@@ -7,6 +7,7 @@
 #include "generate.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/key_ranges.hpp"
+#include "sim/check/models/callers.hpp"
 #include "sim/check/search/model_table.hpp"
 #include "tests/sim/check/blame.hpp"
 #include "tests/sim/check/writer/history_write.hpp"
@@ -49,6 +50,14 @@ TEST_P(Differential, AgreesWithEveryOrderTriedOut) {
   EXPECT_LT(orderable, cases() * 19 / 20);
 }
 
+// An expiry that was recorded before the request for a hold says nothing about that hold.
+bool precedes_its_hold(const Operation& operation, const History& history) {
+  const auto* expire = get_if<Expire>(&operation.op);
+  return expire != nullptr && std::ranges::any_of(history, [&](const Operation& grant) {
+           return granted_token(grant) == expire->token && operation.start < grant.start;
+         });
+}
+
 TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
   base::Random random(seed() + 1, name_of(GetParam()));
   for (std::uint64_t i = 0; i < cases() / 20; ++i) {
@@ -64,15 +73,16 @@ TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
     for (const auto& operation : found->core) {
       ASSERT_NE(std::find(history.begin(), history.end(), operation), history.end());
     }
-    // Whatever the others did, and when; but for those that came later.
-    std::int64_t last = 0;
-    for (const auto& operation : found->core) last = std::max(last, operation.end.value_or(0));
+    // The core is that of the history up to the blamed reply, whatever the other calls did, and when.
+    ASSERT_TRUE(found->blamed && found->blamed->end);
+    const auto known = test::known_at(history, *found->blamed->end);
+    const auto core = test::known_at(found->core, *found->blamed->end);
     std::vector<Item> items;
-    for (const auto& operation : history) {
-      if (operation.start > last) continue;
-      const bool is_core = std::ranges::find(found->core, operation) != found->core.end();
+    for (const auto& operation : known) {
+      const bool is_core = std::ranges::find(core, operation) != core.end();
       // A record that may have been written at any time may have ended at any time.
       if (!is_core && holds_alternative<StatusSet>(operation.op)) continue;
+      if (!is_core && precedes_its_hold(operation, known)) continue;
       items.emplace_back(Item{&operation}).*kind_of(GetParam()).weakened = !is_core;
     }
     const auto judged = search(items, GetParam(), Budget{});

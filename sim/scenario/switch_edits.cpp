@@ -39,6 +39,13 @@ bool has_upgrade(const Scenario& scenario) {
   });
 }
 
+bool installs_older_version(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline, [](const Step& step) {
+    const auto* order = base::get_if<Order>(&step.action);
+    return order != nullptr && order->program && order->program->newest != base::kLevelNewest;
+  });
+}
+
 bool has_permanent_fault(const Scenario& scenario) {
   return std::ranges::any_of(scenario.timeline, &Step::forever);
 }
@@ -192,6 +199,7 @@ void add_backups(SwitchedText& text) {
 
 const char* obstacle_to_restores(const Scenario& scenario) {
   if (replaces_cluster(scenario)) return kScenarioHasIt;
+  if (installs_older_version(scenario)) return "an older version cannot start on the restored data";
   return scenario.starts_at_first_level() ? kIsAtFirstLevel : obstacle_to_maintenance(scenario);
 }
 
